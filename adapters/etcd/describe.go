@@ -1,5 +1,7 @@
 package main
 
+// This file translates the library's state and messages into the terms of the protocol.
+
 import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -16,7 +18,10 @@ var roles = map[raft.StateType]string{
 }
 
 func (n *node) status() *raftworks.Status {
-	basic, members, snapshotIndex := n.raw.BasicStatus(), n.store.members, n.store.snapshotIndex()
+	basic := n.raw.BasicStatus()
+	members := n.store.members
+	snapshotIndex := n.store.snapshotIndex()
+
 	status := &raftworks.Status{
 		Term:          basic.GetTerm(),
 		Role:          roles[basic.RaftState],
@@ -33,14 +38,19 @@ func (n *node) status() *raftworks.Status {
 		},
 	}
 	if basic.RaftState == raft.StateLeader {
-		n.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-			if id != basic.ID {
-				follower := raftworks.Progress{ID: id, MatchIndex: progress.Match, NextIndex: progress.Next}
-				status.Followers = append(status.Followers, follower)
-			}
-		})
+		status.Followers = n.followers(basic.ID)
 	}
 	return status
+}
+
+// followers returns the leader's progress for each other member.
+func (n *node) followers(leader uint64) (all []raftworks.Progress) {
+	n.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
+		if id != leader {
+			all = append(all, raftworks.Progress{ID: id, MatchIndex: progress.Match, NextIndex: progress.Next})
+		}
+	})
+	return all
 }
 
 // takeLogChange returns the part of the log that has changed since the last call, if any.
@@ -48,6 +58,7 @@ func (s *storage) takeLogChange() *raftworks.Log {
 	if s.changedFrom == 0 {
 		return nil
 	}
+
 	change := &raftworks.Log{First: max(s.changedFrom, s.snapshotIndex()+1), Entries: []raftworks.Entry{}}
 	for _, entry := range s.suffix(change.First) {
 		change.Entries = append(change.Entries, describeEntry(entry))

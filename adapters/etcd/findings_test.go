@@ -35,6 +35,7 @@ func newCluster(size uint64) *cluster {
 	for id := uint64(1); id <= size; id++ {
 		members.Voters = append(members.Voters, id)
 	}
+
 	for _, id := range members.Voters {
 		storage := raft.NewMemoryStorage()
 		metadata := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(1), ConfState: members}
@@ -42,6 +43,7 @@ func newCluster(size uint64) *cluster {
 		storage.SetHardState(&pb.HardState{Term: proto.Uint64(1), Commit: proto.Uint64(1)})
 		c.servers = append(c.servers, start(id, storage))
 	}
+
 	c.servers[1].Campaign()
 	c.settle()
 	return c
@@ -62,6 +64,7 @@ func (s *server) handleReady() []*pb.Message {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		s.storage.SetHardState(ready.HardState)
 	}
+
 	for _, entry := range ready.CommittedEntries {
 		if entry.GetType() == pb.EntryConfChangeV2 {
 			change := &pb.ConfChangeV2{}
@@ -70,6 +73,7 @@ func (s *server) handleReady() []*pb.Message {
 		}
 	}
 	s.reads = append(s.reads, ready.ReadStates...)
+
 	s.Advance(ready)
 	return ready.Messages
 }
@@ -108,6 +112,7 @@ func (c *cluster) commitAt(t *testing.T, id uint64) uint64 {
 	c.settle()
 	err := s.Propose([]byte("write"))
 	c.settle()
+
 	last, _ := s.storage.LastIndex()
 	if err != nil || s.Status().GetCommit() != last {
 		t.Fatalf("server %d did not commit the write: %v", id, err)
@@ -141,6 +146,7 @@ func TestRestartedSoleVoterServesStaleRead(t *testing.T) {
 	s := c.servers[1]
 	s.Propose([]byte("write"))
 	s.handleReady()
+
 	// The write is applied and acknowledged, but its commit index does not have to be synced.
 	ready := s.Ready()
 	if ready.MustSync || len(ready.CommittedEntries) != 1 {
@@ -173,8 +179,9 @@ func TestRemovedServerWithLongerLogBlocksElectionsForever(t *testing.T) {
 	c.settle()
 
 	// Server 1 restarts, and from now on nothing fails.
-	c.servers[1], c.blocks = start(1, c.servers[1].storage), nil
-	for tick := 0; tick < 10_000; tick++ {
+	c.servers[1] = start(1, c.servers[1].storage)
+	c.blocks = nil
+	for range 10_000 {
 		c.settle()
 		for id, s := range c.servers[1:] {
 			if s.Status().RaftState == raft.StateLeader {
@@ -183,6 +190,7 @@ func TestRemovedServerWithLongerLogBlocksElectionsForever(t *testing.T) {
 			s.Tick()
 		}
 	}
+
 	if term := c.servers[2].Status().GetTerm(); term < 500 {
 		t.Errorf("server 2 has campaigned only up to term %d", term)
 	}

@@ -15,22 +15,27 @@ import (
 const library = "go.etcd.io/raft/v3"
 
 func main() {
+	noStepDown := flag.Bool("no-step-down", false, "leave StepDownOnRemoval off, which is the library's default")
+	fixedMembers := flag.Bool("fixed-members", false, "do not declare membership changes")
+	flag.Parse()
+
 	hello := raftworks.Hello{Name: "etcd/raft", Version: libraryVersion(), Capabilities: raftworks.Object{
 		"reports_status": true, "reports_log": true, "reports_messages": true, "reports_progress": true,
 		"persistence": true, "forced_elections": true, "reads": true, "snapshots": true,
 		"transfers": true, "pre_vote": true, "check_quorum": true,
 		"membership": "on_apply", "learners": true, "joint_changes": true,
 	}}
-	noStepDown := flag.Bool("no-step-down", false, "leave StepDownOnRemoval off, which is the library's default")
-	fixedMembers := flag.Bool("fixed-members", false, "do not declare membership changes")
-	flag.Parse()
+
+	// Raftworks merges only results of the same version, so the version names the options.
 	if *noStepDown {
 		hello.Version += " without StepDownOnRemoval"
 	}
 	if *fixedMembers {
-		hello.Capabilities["membership"], hello.Capabilities["joint_changes"] = "fixed", false
+		hello.Capabilities["membership"] = "fixed"
+		hello.Capabilities["joint_changes"] = false
 		hello.Version += " with fixed members"
 	}
+
 	raftworks.Serve(hello, func() raftworks.Node { return &node{stepDownOnRemoval: !*noStepDown} })
 }
 

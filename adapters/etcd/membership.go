@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -11,17 +12,29 @@ import (
 // proposeChange proposes a membership change, unless it would leave no voter. The operator retries
 // a change that is dropped.
 func (n *node) proposeChange(request raftworks.Change) {
-	members := n.store.members
-	leaving := request.Remove + request.AddLearner
-	if !n.canChangeMembers() || n.isJoint() || len(members.Voters) == 1 && members.Voters[0] == leaving {
+	if !n.canChangeMembers() || n.isJoint() {
 		return
 	}
+
+	// Adding a voter as a learner demotes it.
+	members := n.store.members
+	leaving := cmp.Or(request.Remove, request.AddLearner)
+	if len(members.Voters) == 1 && members.Voters[0] == leaving {
+		return
+	}
+
+	_ = n.raw.ProposeConfChange(confChange(request, members))
+}
+
+// confChange translates a request for the library.
+func confChange(request raftworks.Change, members *pb.ConfState) *pb.ConfChangeV2 {
 	change := &pb.ConfChangeV2{}
 	add := func(kind pb.ConfChangeType, ids ...uint64) {
 		for _, id := range ids {
 			change.Changes = append(change.Changes, &pb.ConfChangeSingle{Type: kind.Enum(), NodeId: new(id)})
 		}
 	}
+
 	switch {
 	case request.AddVoter != 0:
 		add(pb.ConfChangeAddNode, request.AddVoter)
@@ -36,9 +49,10 @@ func (n *node) proposeChange(request raftworks.Change) {
 		add(pb.ConfChangeAddNode, request.Replace.Voters...)
 		add(pb.ConfChangeAddLearnerNode, request.Replace.Learners...)
 	}
-	_ = n.raw.ProposeConfChange(change)
+	return change
 }
 
+// removedBy returns the members that are not in the next configuration.
 func removedBy(next *raftworks.Membership, members *pb.ConfState) (removed []uint64) {
 	for _, ids := range [][]uint64{members.Voters, members.Learners} {
 		for _, id := range ids {
@@ -56,6 +70,8 @@ func (n *node) canChangeMembers() bool {
 	if !n.isLeader() || must(n.store.Term(n.store.applied)) != n.raw.BasicStatus().GetTerm() {
 		return false
 	}
+
+	// Only one change may be pending.
 	for _, entry := range n.store.suffix(n.store.applied + 1) {
 		if entry.GetType() != pb.EntryNormal {
 			return false

@@ -36,13 +36,18 @@ func (n *node) Step(in *raftworks.Input, out *raftworks.Reply) {
 	// The library draws its election timeouts from this global reader. Only one node runs at a
 	// time, so each can substitute its own seeded generator.
 	cryptorand.Reader = n.rng
+
 	n.handle(in, out)
 	n.handleReadys(out)
-	out.Status, out.Log = n.status(), n.store.takeLogChange()
+
+	out.Status = n.status()
+	out.Log = n.store.takeLogChange()
 }
 
 func (n *node) start(in *raftworks.Input, out *raftworks.Reply) {
-	n.store, n.tickUs = recoverStorage(&in.Setup), in.HeartbeatUs
+	n.store = recoverStorage(&in.Setup)
+	n.tickUs = in.HeartbeatUs
+
 	// A tick is one heartbeat interval. The first can come at once, so it does not count toward the
 	// minimum timeout. The library draws each timeout from [ElectionTick, 2*ElectionTick).
 	minTimeoutTicks := (in.ElectionTimeoutMinUs + n.tickUs - 1) / n.tickUs
@@ -61,9 +66,12 @@ func (n *node) start(in *raftworks.Input, out *raftworks.Reply) {
 		StepDownOnRemoval:         n.stepDownOnRemoval,
 		Logger:                    quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
 	}))
+
 	if n.store.applied > 0 {
 		out.Restore(n.store.applied)
 	}
+
+	// A random phase keeps the servers from ticking at the same times.
 	out.WakeAt(in.NowUs + 1 + uint64(n.rng.Int63n(int64(n.tickUs))))
 }
 
@@ -122,6 +130,7 @@ func (n *node) handleReadys(out *raftworks.Reply) {
 		n.perform(&ready, &effects)
 		n.raw.Advance(ready)
 	}
+
 	if mustSync {
 		out.Sync()
 	}
@@ -136,6 +145,7 @@ func (n *node) persist(ready *raft.Ready, out *raftworks.Reply) {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		r.HardState = ready.HardState
 	}
+
 	if len(r.Entries) > 0 || r.Snapshot != nil || r.HardState != nil {
 		n.write(r, out)
 	}
@@ -146,24 +156,33 @@ func (n *node) write(r record, out *raftworks.Reply) {
 	out.Write(r)
 }
 
+// perform turns everything in a Ready into outputs, except what must be persisted.
 func (n *node) perform(ready *raft.Ready, out *raftworks.Reply) {
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		out.Restore(ready.Snapshot.Metadata.GetIndex())
 	}
+
 	for _, m := range ready.Messages {
 		out.Send(m.GetTo(), must(proto.Marshal(m)), describeMessage(m))
 	}
+
 	for _, entry := range ready.CommittedEntries {
-		out.Apply(entry.GetIndex(), describeEntry(entry).Command)
-		n.store.applied = entry.GetIndex()
-		if entry.GetType() == pb.EntryConfChangeV2 {
-			change := &pb.ConfChangeV2{}
-			check(proto.Unmarshal(entry.Data, change))
-			n.store.members = n.raw.ApplyConfChange(change)
-		}
+		n.apply(entry, out)
 	}
+
 	for _, read := range ready.ReadStates {
 		out.ReadAt(decodeNumber(read.RequestCtx), read.Index)
+	}
+}
+
+func (n *node) apply(entry *pb.Entry, out *raftworks.Reply) {
+	out.Apply(entry.GetIndex(), describeEntry(entry).Command)
+	n.store.applied = entry.GetIndex()
+
+	if entry.GetType() == pb.EntryConfChangeV2 {
+		change := &pb.ConfChangeV2{}
+		check(proto.Unmarshal(entry.Data, change))
+		n.store.members = n.raw.ApplyConfChange(change)
 	}
 }
 
@@ -173,6 +192,7 @@ func (n *node) isLeader() bool { return n.raw.BasicStatus().RaftState == raft.St
 func decodeMessage(encoded json.RawMessage) *pb.Message {
 	var data []byte
 	check(json.Unmarshal(encoded, &data))
+
 	m := &pb.Message{}
 	check(proto.Unmarshal(data, m))
 	return m

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"math"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -28,9 +29,11 @@ type storage struct {
 	changedFrom uint64
 }
 
+// recoverStorage replays the records on the disk, starting from the initial members.
 func recoverStorage(setup *raftworks.Setup) *storage {
 	members := &pb.ConfState{Voters: setup.Voters, Learners: setup.Learners, AutoLeave: new(false)}
 	s := &storage{MemoryStorage: raft.NewMemoryStorage(), members: members, changedFrom: 1}
+
 	for _, encoded := range setup.Disk {
 		var r record
 		check(json.Unmarshal(encoded, &r))
@@ -53,6 +56,7 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	return &pb.Snapshot{Metadata: metadata}, err
 }
 
+// update applies a record in memory. Writing and recovery both use it.
 func (s *storage) update(r record) {
 	if r.Snapshot != nil {
 		check(s.ApplySnapshot(r.Snapshot))
@@ -62,19 +66,24 @@ func (s *storage) update(r record) {
 		check(s.Compact(r.Compact.Metadata.GetIndex()))
 		s.adopt(r.Compact.Metadata)
 	}
+
 	if len(r.Entries) > 0 {
 		check(s.Append(r.Entries))
 		if first := r.Entries[0].GetIndex(); s.changedFrom == 0 || first < s.changedFrom {
 			s.changedFrom = first
 		}
 	}
+
 	if r.HardState != nil {
 		check(s.SetHardState(r.HardState))
 	}
 }
 
+// adopt takes the state from a snapshot, and marks the whole log as changed.
 func (s *storage) adopt(snapshot *pb.SnapshotMetadata) {
-	s.applied, s.members, s.changedFrom = snapshot.GetIndex(), snapshot.ConfState, 1
+	s.applied = snapshot.GetIndex()
+	s.members = snapshot.ConfState
+	s.changedFrom = 1
 }
 
 func (s *storage) snapshotIndex() uint64 { return must(s.FirstIndex()) - 1 }
@@ -85,5 +94,5 @@ func (s *storage) suffix(first uint64) []*pb.Entry {
 	if first == end {
 		return nil
 	}
-	return must(s.Entries(first, end, ^uint64(0)))
+	return must(s.Entries(first, end, math.MaxUint64))
 }

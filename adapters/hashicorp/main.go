@@ -42,6 +42,7 @@ func version() (text string) {
 			text = module.Version[1:]
 		}
 	}
+
 	flag.Visit(func(f *flag.Flag) {
 		if f.Name != "verbose" {
 			text += " " + f.Name

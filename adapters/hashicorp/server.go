@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -12,6 +13,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
+
+// maxAppendEntries is the largest value of Config.MaxAppendEntries that the library accepts.
+const maxAppendEntries = 1024
 
 // server plays the part of an application such as Consul. It is also the library's FSM.
 type server struct {
@@ -29,36 +33,44 @@ func newServer(node *sim.Node, setup *raftworks.Setup) sim.Server {
 
 // Start implements sim.Server.
 func (s *server) Start() {
-	setup, config := &s.node.Setup, raft.DefaultConfig()
-	timeout := time.Duration(setup.ElectionTimeoutMinUs) * time.Microsecond
-	config.LocalID, config.PreVoteDisabled = serverID(setup.ID), !setup.PreVote
-	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
-	config.CommitTimeout = timeout / 3
-	config.MaxAppendEntries = int(min(setup.MaxEntriesPerMessage, 1024))
+	var err error
+	s.raft, err = raft.NewRaft(newConfig(&s.node.Setup), s, s.store, s.store, s.store, s.transport)
+	check(err)
+}
+
+func newConfig(setup *raftworks.Setup) *raft.Config {
+	config := raft.DefaultConfig()
+	config.LocalID = serverID(setup.ID)
+	config.PreVoteDisabled = !setup.PreVote
+	config.MaxAppendEntries = int(min(setup.MaxEntriesPerMessage, maxAppendEntries))
 	// With few trailing entries, a follower soon needs a snapshot.
 	config.TrailingLogs = []uint64{0, 2, config.TrailingLogs}[setup.ClusterSeed/3%3]
 	// A server that was removed can then be added again.
 	config.ShutdownOnRemove = false
+
+	timeout := time.Duration(setup.ElectionTimeoutMinUs) * time.Microsecond
+	config.HeartbeatTimeout = timeout
+	config.ElectionTimeout = timeout
+	config.LeaderLeaseTimeout = timeout
+	config.CommitTimeout = timeout / 3
+
 	config.Logger = hclog.NewNullLogger()
 	if *isVerbose {
-		config.Logger = hclog.New(&hclog.LoggerOptions{Name: "S" + string(config.LocalID), Output: os.Stderr, Level: hclog.Debug, TimeFormat: "05.000"})
+		config.Logger = hclog.New(&hclog.LoggerOptions{
+			Name:       "S" + string(config.LocalID),
+			Output:     os.Stderr,
+			Level:      hclog.Debug,
+			TimeFormat: "05.000",
+		})
 	}
-	var err error
-	s.raft, err = raft.NewRaft(config, s, s.store, s.store, s.store, s.transport)
-	check(err)
+	return config
 }
 
 // Handle implements sim.Server.
 func (s *server) Handle(in *raftworks.Input) {
 	switch in.Type {
 	case "propose":
-		// After any other error, the command may still be committed.
-		err := s.raft.Apply(encode(in.Command), 0).Error()
-		if err == nil {
-			s.node.Outputs.Acknowledge(in.Command)
-		} else if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) {
-			s.node.Outputs.Reject(in.Command)
-		}
+		s.propose(in.Command)
 	case "read":
 		s.read(in.Read)
 	case "compact":
@@ -67,6 +79,17 @@ func (s *server) Handle(in *raftworks.Input) {
 		s.raft.LeadershipTransferToServer(serverID(in.Target), address(in.Target))
 	case "change_membership":
 		s.changeMembership(in.Change)
+	}
+}
+
+func (s *server) propose(command uint64) {
+	switch err := s.raft.Apply(encode(command), 0).Error(); {
+	case err == nil:
+		s.node.Outputs.Acknowledge(command)
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
+		s.node.Outputs.Reject(command)
+	default:
+		// The command may still be committed, so it must not be rejected.
 	}
 }
 
@@ -81,7 +104,8 @@ func (s *server) read(read uint64) {
 }
 
 func (s *server) changeMembership(change raftworks.Change) {
-	switch id := change.AddVoter + change.AddLearner + change.Remove; {
+	id := cmp.Or(change.AddVoter, change.AddLearner, change.Remove)
+	switch {
 	case change.AddVoter != 0:
 		s.raft.AddVoter(serverID(id), address(id), 0, 0)
 	case change.Remove != 0:
@@ -101,10 +125,15 @@ func (s *server) Report() (raftworks.Status, []raftworks.Entry) {
 		return status, entries
 	}
 	status.CommitIndex = max(status.CommitIndex, min(s.raft.CommitIndex(), status.LastIndex))
-	// The library stores a new term before it adopts it.
-	if isCurrent := s.raft.CurrentTerm() == status.Term; isCurrent && s.raft.State() == raft.Leader {
+
+	// The library stores a new term before it adopts it. Until then, its role is that of the old term.
+	if s.raft.CurrentTerm() != status.Term {
+		return status, entries
+	}
+	switch state := s.raft.State(); {
+	case state == raft.Leader:
 		status.Role = "leader"
-	} else if isCurrent && s.raft.State() == raft.Candidate && status.VotedFor == s.node.Setup.ID {
+	case state == raft.Candidate && status.VotedFor == s.node.Setup.ID:
 		status.Role = "candidate"
 	}
 	return status, entries

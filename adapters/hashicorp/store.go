@@ -55,8 +55,26 @@ type store struct {
 	isVoting bool
 }
 
+// recoverStore replays the records on the disk, starting from the initial members.
 func recoverStore(node *sim.Node, setup *raftworks.Setup) *store {
 	s := &store{node: node, values: map[string][]byte{}, entries: map[uint64]*storedEntry{}}
+	if slices.Contains(setup.Voters, setup.ID) {
+		s.update(bootstrapRecord(setup))
+	}
+
+	for _, encoded := range setup.Disk {
+		var r record
+		check(json.Unmarshal(encoded, &r))
+		s.update(r)
+	}
+
+	// A vote that a crash has interrupted is never completed.
+	s.isVoting = false
+	return s
+}
+
+// bootstrapRecord returns what BootstrapCluster writes. An operator calls it before the cluster starts.
+func bootstrapRecord(setup *raftworks.Setup) record {
 	var members raft.Configuration
 	for i, id := range slices.Concat(setup.Voters, setup.Learners) {
 		server := raft.Server{ID: serverID(id), Address: address(id)}
@@ -65,29 +83,23 @@ func recoverStore(node *sim.Node, setup *raftworks.Setup) *store {
 		}
 		members.Servers = append(members.Servers, server)
 	}
-	// This is what BootstrapCluster writes. An operator calls it before the cluster starts.
-	if slices.Contains(setup.Voters, setup.ID) {
-		entry := &raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)}
-		s.update(record{Key: termKey, Value: []byte("1"), Entries: []*raft.Log{entry}})
-	}
-	for _, encoded := range setup.Disk {
-		var r record
-		check(json.Unmarshal(encoded, &r))
-		s.update(r)
-	}
-	s.isVoting = false
-	return s
+
+	entry := &raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)}
+	return record{Key: termKey, Value: []byte("1"), Entries: []*raft.Log{entry}}
 }
 
 // write blocks the calling goroutine until the record is durable.
 func (s *store) write(r record) error {
+	// The scheduling point is in the library, one frame above the method that it has called.
 	sim.Point(1)
+
 	s.update(r)
 	s.node.Write(r)
 	s.node.Sync()
 	return nil
 }
 
+// update applies a record in memory. Writing and recovery both use it.
 func (s *store) update(r record) {
 	if r.Key != "" {
 		s.values[r.Key] = r.Value
@@ -95,38 +107,45 @@ func (s *store) update(r record) {
 	}
 	for _, entry := range r.Entries {
 		s.entries[entry.Index] = &storedEntry{*entry, describeEntry(entry)}
-		s.first, s.last = min(cmp.Or(s.first, entry.Index), entry.Index), max(s.last, entry.Index)
+		s.extendBounds(entry.Index)
 	}
 	if r.Delete != nil {
-		maps.DeleteFunc(s.entries, func(index uint64, _ *storedEntry) bool { return r.Delete[0] <= index && index <= r.Delete[1] })
-		s.first, s.last = 0, 0
-		for index := range s.entries {
-			s.first, s.last = min(cmp.Or(s.first, index), index), max(s.last, index)
-		}
+		s.deleteEntries(r.Delete[0], r.Delete[1])
 	}
 	if r.Snapshot != nil {
-		s.snapshots = slices.Insert(s.snapshots, 0, r.Snapshot)
-		slices.SortStableFunc(s.snapshots, func(a, b *snapshot) int {
-			return cmp.Or(cmp.Compare(b.Meta.Term, a.Meta.Term), cmp.Compare(b.Meta.Index, a.Meta.Index))
-		})
+		s.addSnapshot(r.Snapshot)
 	}
 }
 
-func (s *store) IsMonotonic() bool               { return *isMonotonic }
-func (s *store) FirstIndex() (uint64, error)     { return s.first, nil }
-func (s *store) LastIndex() (uint64, error)      { return s.last, nil }
-func (s *store) StoreLog(entry *raft.Log) error  { return s.write(record{Entries: []*raft.Log{entry}}) }
-func (s *store) StoreLogs(all []*raft.Log) error { return s.write(record{Entries: all}) }
-func (s *store) DeleteRange(from, to uint64) error {
-	return s.write(record{Delete: []uint64{from, to}})
+// extendBounds makes first and last include an index. Both are 0 in an empty log.
+func (s *store) extendBounds(index uint64) {
+	if s.first == 0 || index < s.first {
+		s.first = index
+	}
+	s.last = max(s.last, index)
 }
-func (s *store) Get(key []byte) ([]byte, error)     { return s.values[string(key)], nil }
-func (s *store) Set(key, value []byte) error        { return s.write(record{Key: string(key), Value: value}) }
-func (s *store) GetUint64(k []byte) (uint64, error) { return number(s.values[string(k)]), nil }
 
-func (s *store) SetUint64(key []byte, value uint64) error {
-	return s.write(record{Key: string(key), Value: encode(value)})
+func (s *store) deleteEntries(from, to uint64) {
+	maps.DeleteFunc(s.entries, func(index uint64, _ *storedEntry) bool { return from <= index && index <= to })
+
+	s.first, s.last = 0, 0
+	for index := range s.entries {
+		s.extendBounds(index)
+	}
 }
+
+func (s *store) addSnapshot(added *snapshot) {
+	s.snapshots = slices.Insert(s.snapshots, 0, added)
+	slices.SortStableFunc(s.snapshots, func(a, b *snapshot) int {
+		return cmp.Or(cmp.Compare(b.Meta.Term, a.Meta.Term), cmp.Compare(b.Meta.Index, a.Meta.Index))
+	})
+}
+
+// The methods of raft.LogStore and raft.MonotonicLogStore.
+
+func (s *store) IsMonotonic() bool           { return *isMonotonic }
+func (s *store) FirstIndex() (uint64, error) { return s.first, nil }
+func (s *store) LastIndex() (uint64, error)  { return s.last, nil }
 
 func (s *store) GetLog(index uint64, entry *raft.Log) error {
 	stored := s.entries[index]
@@ -137,10 +156,41 @@ func (s *store) GetLog(index uint64, entry *raft.Log) error {
 	return nil
 }
 
+func (s *store) StoreLog(entry *raft.Log) error {
+	return s.write(record{Entries: []*raft.Log{entry}})
+}
+
+func (s *store) StoreLogs(entries []*raft.Log) error {
+	return s.write(record{Entries: entries})
+}
+
+func (s *store) DeleteRange(from, to uint64) error {
+	return s.write(record{Delete: []uint64{from, to}})
+}
+
+// The methods of raft.StableStore.
+
+func (s *store) Get(key []byte) ([]byte, error)       { return s.values[string(key)], nil }
+func (s *store) GetUint64(key []byte) (uint64, error) { return number(s.values[string(key)]), nil }
+
+func (s *store) Set(key, value []byte) error {
+	return s.write(record{Key: string(key), Value: value})
+}
+
+func (s *store) SetUint64(key []byte, value uint64) error {
+	return s.write(record{Key: string(key), Value: encode(value)})
+}
+
+// The methods of raft.SnapshotStore.
+
 func (s *store) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	meta := raft.SnapshotMeta{
-		Version: version, ID: strconv.FormatUint(rand.Uint64(), 36), Index: index, Term: term,
-		Configuration: members, ConfigurationIndex: membersIndex,
+		Version:            version,
+		ID:                 strconv.FormatUint(rand.Uint64(), 36),
+		Index:              index,
+		Term:               term,
+		Configuration:      members,
+		ConfigurationIndex: membersIndex,
 	}
 	return &sink{store: s, meta: meta}, nil
 }
@@ -153,7 +203,8 @@ func (s *store) List() (all []*raft.SnapshotMeta, _ error) {
 }
 
 func (s *store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	found := s.snapshots[slices.IndexFunc(s.snapshots, func(other *snapshot) bool { return other.Meta.ID == id })]
+	i := slices.IndexFunc(s.snapshots, func(other *snapshot) bool { return other.Meta.ID == id })
+	found := s.snapshots[i]
 	return &found.Meta, io.NopCloser(bytes.NewReader(found.Data)), nil
 }
 
@@ -176,23 +227,34 @@ func (s *sink) Close() error {
 	if s.isClosed {
 		return nil
 	}
-	s.isClosed, s.meta.Size = true, int64(s.Len())
+	s.isClosed = true
+
+	s.meta.Size = int64(s.Len())
 	return s.store.write(record{Snapshot: &snapshot{s.meta, s.Bytes()}})
 }
 
 // report returns the parts of the status that are stored, and the log after the snapshot.
 func (s *store) report() (status raftworks.Status, entries []raftworks.Entry) {
-	status.Term, status.Membership = number(s.values[termKey]), &raftworks.Membership{}
+	status.Term = number(s.values[termKey])
 	if number(s.values[voteTermKey]) == status.Term && !s.isVoting {
 		status.VotedFor = number(s.values[voteCandidateKey])
 	}
+
+	status.Membership = &raftworks.Membership{}
 	if len(s.snapshots) > 0 {
 		meta := &s.snapshots[0].Meta
-		status.SnapshotIndex, status.SnapshotTerm, status.Membership = meta.Index, meta.Term, describeMembers(meta.Configuration)
+		status.SnapshotIndex, status.SnapshotTerm = meta.Index, meta.Term
+		status.Membership = describeMembers(meta.Configuration)
 	}
-	for status.LastIndex = status.SnapshotIndex; s.entries[status.LastIndex+1] != nil; status.LastIndex++ {
-		entry := s.entries[status.LastIndex+1].described
-		entries, status.Membership = append(entries, entry), cmp.Or(entry.Membership, status.Membership)
+
+	status.LastIndex = status.SnapshotIndex
+	for s.entries[status.LastIndex+1] != nil {
+		status.LastIndex++
+		entry := s.entries[status.LastIndex].described
+		entries = append(entries, entry)
+		if entry.Membership != nil {
+			status.Membership = entry.Membership
+		}
 	}
 	return status, entries
 }
@@ -207,7 +269,10 @@ func (s *store) termAt(index uint64) uint64 {
 	if len(s.snapshots) > 0 && s.snapshots[0].Meta.Index == index {
 		return s.snapshots[0].Meta.Term
 	}
-	return cmp.Or(s.entries[index], &storedEntry{}).Term
+	if entry := s.entries[index]; entry != nil {
+		return entry.Term
+	}
+	return 0
 }
 
 func describeEntry(entry *raft.Log) raftworks.Entry {

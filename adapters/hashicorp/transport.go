@@ -43,7 +43,12 @@ type request struct {
 func newTransport(node *sim.Node) *transport {
 	// Applications usually pass 10 s to NetworkTransport, and the default election timeout is 1 s.
 	timeout := 10 * time.Duration(node.Setup.ElectionTimeoutMinUs) * time.Microsecond
-	return &transport{node: node, timeout: timeout, requests: make(chan raft.RPC), handled: map[uint64]chan struct{}{}}
+	return &transport{
+		node:     node,
+		timeout:  timeout,
+		requests: make(chan raft.RPC),
+		handled:  map[uint64]chan struct{}{},
+	}
 }
 
 // start sends a request, and returns a function that waits for the response.
@@ -59,6 +64,7 @@ func (t *transport) start(to raft.ServerID, r request, response any) func() erro
 }
 
 func (t *transport) call(to raft.ServerID, r request, response any) error {
+	// The scheduling point is in the library, one frame above the method that it has called.
 	sim.Point(1)
 	return t.start(to, r, response)()
 }
@@ -67,6 +73,7 @@ func (t *transport) call(to raft.ServerID, r request, response any) error {
 func (t *transport) Serve(_ uint64, message sim.Message) (sim.Message, bool) {
 	var r request
 	check(json.Unmarshal(message.Body, &r))
+
 	// A connection handles one request at a time, and ends at the first that is lost.
 	if r.After != 0 {
 		select {
@@ -75,6 +82,7 @@ func (t *transport) Serve(_ uint64, message sim.Message) (sim.Message, bool) {
 			return sim.Message{}, false
 		}
 	}
+
 	responses := make(chan raft.RPCResponse, 1)
 	rpc := raft.RPC{Command: r.command(), Reader: bytes.NewReader(r.Data), RespChan: responses}
 	if isHeartbeat(r.Append) && !*noFastPath {
@@ -86,7 +94,9 @@ func (t *transport) Serve(_ uint64, message sim.Message) (sim.Message, bool) {
 	if r.ID != 0 {
 		close(t.whenHandled(r.ID))
 	}
-	return sim.Message{Body: encode(response.Response), Info: describeResponse(&r, response.Response)}, response.Error == nil
+
+	reply := sim.Message{Body: encode(response.Response), Info: describeResponse(&r, response.Response)}
+	return reply, response.Error == nil
 }
 
 func (t *transport) whenHandled(id uint64) chan struct{} {
@@ -110,6 +120,7 @@ func (r *request) command() any {
 	return r.Snapshot
 }
 
+// isHeartbeat recognizes a heartbeat by its empty fields, as NetworkTransport does.
 func isHeartbeat(r *raft.AppendEntriesRequest) bool {
 	return r != nil && r.PrevLogEntry == 0 && r.PrevLogTerm == 0 && len(r.Entries) == 0 && r.LeaderCommitIndex == 0
 }
@@ -147,7 +158,14 @@ func (t *transport) AppendEntriesPipeline(to raft.ServerID, _ raft.ServerAddress
 	if t.node.Setup.ClusterSeed/9%2 == 0 {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
-	p := &pipeline{transport: t, to: to, inFlight: make(chan *future, maxInFlight), done: make(chan raft.AppendFuture, maxInFlight), closed: make(chan struct{})}
+
+	p := &pipeline{
+		transport: t,
+		to:        to,
+		inFlight:  make(chan *future, maxInFlight),
+		done:      make(chan raft.AppendFuture, maxInFlight),
+		closed:    make(chan struct{}),
+	}
 	go p.receive()
 	return p, nil
 }
@@ -163,9 +181,17 @@ type pipeline struct {
 }
 
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	// The ID must not be 0, which marks a request outside a pipeline.
 	r := request{Append: args, ID: rand.Uint64() | 1, After: p.lastID}
 	p.lastID = r.ID
-	f := &future{start: time.Now(), request: args, response: response, wait: p.transport.start(p.to, r, response), isDone: make(chan struct{})}
+
+	f := &future{
+		start:    time.Now(),
+		request:  args,
+		response: response,
+		wait:     p.transport.start(p.to, r, response),
+		isDone:   make(chan struct{}),
+	}
 	select {
 	case p.inFlight <- f:
 		return f, nil

@@ -22,6 +22,8 @@ from raftworks import Node, serve
 
 TICK_US = 10_000
 ROLES = ("follower", "candidate", "leader")
+# The first byte of an entry that holds a call of a replicated method.
+REGULAR_COMMAND = 0
 SNAPSHOT_FIELD = "_Serializer__inMemorySerializedData"
 
 # The server whose input is being handled.
@@ -39,8 +41,10 @@ def unpack(text):
 @functools.lru_cache(maxsize=10_000)
 def describe_entry(entry):
     data, _, term = entry
-    is_command = data[0] == 0
-    return {"term": term, "command": pickle.loads(data[1:])[1][0] if is_command else None}
+    if data[0] != REGULAR_COMMAND:
+        return {"term": term, "command": None}
+    arguments = pickle.loads(data[1:])[1]
+    return {"term": term, "command": arguments[0]}
 
 
 def recorded(name):
@@ -79,6 +83,8 @@ class SnapshotStore(Serializer):
 
 
 class Network(Transport):
+    """A transport on the simulated network. A peer counts as connected once it is added."""
+
     def send(self, peer, message):
         current.sync_records()
         current.send(peer.id, pack(message))
@@ -92,6 +98,8 @@ class Network(Transport):
 
 
 class StateMachine(SyncObj):
+    """Reports each command and snapshot that the library applies."""
+
     @replicated
     def execute(self, command):
         current.sync_records()
@@ -105,6 +113,8 @@ class StateMachine(SyncObj):
 
 
 class Server(Node):
+    """Passes each input to the library, which it ticks by hand."""
+
     capabilities = {
         # The library has its own TCP transport, and relies on it.
         "ordered_connections": True,
@@ -124,6 +134,7 @@ class Server(Node):
         return super()._step(line)
 
     def private(self, name):
+        """Returns a private attribute of SyncObj, whose name Python has mangled."""
         return getattr(self.raft, "_SyncObj__" + name)
 
     def record(self, name, args):
@@ -144,6 +155,7 @@ class Server(Node):
         self.recovered = [unpack(record) for record in disk]
         self.has_unsynced_records = False
         self.restored_index = 0
+
         conf = SyncObjConf(
             autoTick=False,
             raftMinTimeout=setup.election_timeout_min_us / 1e6,
@@ -152,15 +164,19 @@ class Server(Node):
             appendEntriesPeriod=min(setup.heartbeat_us, 40_000) / 1e6,
             commandsWaitLeader=False,
         )
+
         peers = [Peer(voter) for voter in setup.voters if voter != setup.id]
         self.network = Network(None, None, None)
         self.raft = StateMachine(Peer(setup.id), peers, conf, transport=self.network)
         for peer in peers:
             self.network.addNode(peer)
+
         snapshots = [data for name, data in self.recovered if name == "snapshot"]
         if snapshots:
+            # This bypasses __setattr__, which would write the snapshot to the disk again.
             vars(self.private("serializer"))[SNAPSHOT_FIELD] = snapshots[-1]
             self.raft._SyncObj__loadDumpFile(clearJournal=False)
+
         self.on_timer()
 
     def on_timer(self):
@@ -207,6 +223,7 @@ class Server(Node):
         }
         if status["role"] == "leader":
             status["followers"] = [self.progress(peer) for peer in self.raft.otherNodes]
+
         _, first, first_term = self.private("raftLog")[0]
         if first > 1:
             status.update(snapshot_index=first, snapshot_term=first_term)
@@ -221,7 +238,9 @@ class Server(Node):
 
     def entries(self):
         log = self.private("raftLog")
-        is_compacted = log[0][1] > 1
+        # A compacted log begins with an entry that status() reports as the end of the snapshot.
+        _, first, _ = log[0]
+        is_compacted = first > 1
         return [describe_entry(entry) for entry in (log[1:] if is_compacted else log[:])]
 
     def describe(self, message):
@@ -229,6 +248,7 @@ class Server(Node):
         kind = fields["type"]
         # The reply to AppendEntries has no term.
         term = fields.get("term", self.raft.raftCurrentTerm)
+
         if kind == "request_vote":
             last = {name: fields[name] for name in ("last_log_index", "last_log_term")}
             return {"type": "RequestVote", "term": term, **last}

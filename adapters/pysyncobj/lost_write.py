@@ -29,6 +29,7 @@ class Store(SyncObj):
 
 
 def run(servers, done):
+    """Ticks the servers until done() is true. All other servers stand still."""
     while not done():
         for server in servers:
             server.doTick(0.01)

@@ -21,15 +21,19 @@ class Raft(Node):
     def on_start(self, disk):
         self.id = self.setup.id
         self.peers = [voter for voter in self.setup.voters if voter != self.id]
+
         # Persistent state. The log holds the entries after the snapshot.
         self.term, self.voted_for = 0, None
-        self.snapshot_index, self.snapshot_term, self.log = 0, 0, []
+        self.snapshot_index, self.snapshot_term = 0, 0
+        self.log = []
         for record in disk:
             self.redo(record)
+
         # Volatile state
         self.role, self.leader = "follower", None
         self.commit_index = self.snapshot_index
         self.reads = []
+
         if self.snapshot_index > 0:
             self.restore(self.snapshot_index)
         self.reset_election_timer()
@@ -49,6 +53,7 @@ class Raft(Node):
             self.log[record["first"] - self.snapshot_index - 1:] = record["entries"]
         else:
             index, term = record["snapshot"]
+            # The entries after a snapshot stay only if the log agrees with it (§7).
             self.log = self.log[index - self.snapshot_index:] if self.term_at(index) == term else []
             self.snapshot_index, self.snapshot_term = index, term
 
@@ -59,6 +64,7 @@ class Raft(Node):
         return self.log[index - self.snapshot_index - 1]
 
     def term_at(self, index):
+        """Returns None for an index before the snapshot's, or after the end of the log."""
         if self.snapshot_index < index <= self.last_index():
             return self.entry(index)["term"]
         return self.snapshot_term if index == self.snapshot_index else None
@@ -82,6 +88,7 @@ class Raft(Node):
         if message["term"] > self.term:
             self.persist({"vote": [message["term"], None]})
             self.become_follower(None)
+
         if message["term"] == self.term:
             getattr(self, "on_" + message["type"])(sender, message)
         elif message["type"] in ("append", "snapshot"):
@@ -92,9 +99,12 @@ class Raft(Node):
         self.send(to, {"type": kind, "term": self.term, **fields})
 
     def become_follower(self, leader):
+        # A higher term alone does not reset the election timer (Figure 2). A deposed leader must
+        # start it, because its only timer was set for the next heartbeat.
         if self.role == "leader" or leader is not None:
             self.reset_election_timer()
         self.role, self.leader = "follower", leader
+
         for read, _, _ in self.reads:
             self.reject(read)
         self.reads = []
@@ -109,9 +119,12 @@ class Raft(Node):
     def on_election_timeout(self):
         if self.role == "leader":
             return
-        self.role, self.leader, self.votes = "candidate", None, set()
+
+        self.role, self.leader = "candidate", None
+        self.votes = set()
         self.persist({"vote": [self.term + 1, self.id]})
         self.reset_election_timer()
+
         last = self.last_index()
         for peer in self.peers:
             self.post(peer, "vote", last_index=last, last_term=self.term_at(last))
@@ -136,7 +149,9 @@ class Raft(Node):
         self.role, self.leader = "leader", self.id
         self.next_index = {peer: self.last_index() + 1 for peer in self.peers}
         self.match_index = {peer: 0 for peer in self.peers}
-        self.round, self.acked_round = 0, {peer: 0 for peer in self.peers}
+        self.round = 0
+        self.acked_round = {peer: 0 for peer in self.peers}
+
         # Committing a no-op entry also commits the entries from earlier terms (§8).
         self.append(None)
         self.noop_index = self.last_index()
@@ -147,7 +162,9 @@ class Raft(Node):
     def on_propose(self, command):
         if self.role != "leader":
             return self.reject(command)
+
         self.append(command)
+        # A peer that is further behind gets the entry after its next reply or heartbeat.
         for peer in self.peers:
             if self.next_index[peer] == self.last_index():
                 self.replicate(peer)
@@ -167,6 +184,7 @@ class Raft(Node):
         if prev < self.snapshot_index:
             index, term = self.snapshot_index, self.snapshot_term
             return self.post(peer, "snapshot", index=index, last_term=term, round=self.round)
+
         start = prev - self.snapshot_index
         entries = self.log[start:start + self.setup.max_entries_per_message]
         self.post(peer, "append", prev_index=prev, prev_term=self.term_at(prev), entries=entries,
@@ -176,6 +194,7 @@ class Raft(Node):
         if self.role != "leader":
             return
         self.acked_round[peer] = max(self.acked_round[peer], reply["round"])
+
         before = self.next_index[peer]
         if reply["success"]:
             self.match_index[peer] = max(self.match_index[peer], reply["index"])
@@ -183,14 +202,16 @@ class Raft(Node):
             self.advance_commit_index()
         else:
             self.next_index[peer] = max(self.match_index[peer], min(before - 1, reply["index"])) + 1
+
         # Only a reply with news causes another request, so duplicates do not multiply.
-        if before != self.next_index[peer] <= self.last_index():
+        if self.next_index[peer] != before and self.next_index[peer] <= self.last_index():
             self.replicate(peer)
         self.answer_reads()
 
     def advance_commit_index(self):
         matched = sorted([self.last_index(), *self.match_index.values()], reverse=True)
         index = matched[len(matched) // 2]
+        # Counting replicas commits only entries from the current term (§5.4.2).
         if self.term_at(index) == self.term:
             self.commit(index)
 
@@ -199,19 +220,26 @@ class Raft(Node):
     def on_append(self, leader, request):
         self.become_follower(leader)
         prev, entries = request["prev_index"], request["entries"]
+
         if prev < self.snapshot_index:
+            # A snapshot holds only committed entries, which agree with the leader's.
             success, index = True, self.snapshot_index
         elif self.term_at(prev) != request["prev_term"]:
             # The logs agree up to the commit index, so the leader can resume there.
             success, index = False, self.commit_index
         else:
-            for offset, entry in enumerate(entries):
-                if self.term_at(prev + 1 + offset) != entry["term"]:
-                    self.persist({"first": prev + 1 + offset, "entries": entries[offset:]})
-                    break
+            self.merge_entries(prev + 1, entries)
             success, index = True, prev + len(entries)
             self.commit(min(request["commit"], index))
+
         self.post(leader, "append_reply", success=success, index=index, round=request["round"])
+
+    def merge_entries(self, first, entries):
+        # Truncate only at a conflict, so that a delayed request cannot remove newer entries.
+        for offset, entry in enumerate(entries):
+            if self.term_at(first + offset) != entry["term"]:
+                self.persist({"first": first + offset, "entries": entries[offset:]})
+                return
 
     # Snapshots (§7). The simulator's state machine is identified by its last applied index.
 
@@ -233,15 +261,19 @@ class Raft(Node):
     def on_read(self, read):
         if self.role != "leader":
             return self.reject(read)
+
+        # A new leader knows the latest commit index only once its no-op entry is committed.
+        index = max(self.commit_index, self.noop_index)
         self.round += 1
-        self.reads.append((read, self.round, max(self.commit_index, self.noop_index)))
+        self.reads.append((read, self.round, index))
         self.heartbeat()
         self.answer_reads()
 
     def answer_reads(self):
         while self.reads:
             read, read_round, index = self.reads[0]
-            if not self.is_majority(1 + sum(it >= read_round for it in self.acked_round.values())):
+            confirmations = sum(acked >= read_round for acked in self.acked_round.values())
+            if not self.is_majority(1 + confirmations):
                 break
             self.read_at(read, index)
             del self.reads[0]

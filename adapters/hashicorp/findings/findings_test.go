@@ -43,18 +43,26 @@ type server struct {
 	notify chan bool
 }
 
+// start bootstraps a cluster of the voters on this server, and runs it until the test ends.
 func (s *server) start(t *testing.T, id raft.ServerID, electionTimeout time.Duration, voters ...raft.ServerID) *server {
 	config := raft.DefaultConfig()
-	config.LocalID, config.Logger, config.PreVoteDisabled = id, hclog.NewNullLogger(), !s.usesPreVote
-	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
+	config.LocalID = id
+	config.Logger = hclog.NewNullLogger()
+	config.PreVoteDisabled = !s.usesPreVote
+	config.HeartbeatTimeout = electionTimeout
+	config.ElectionTimeout = electionTimeout
+	config.LeaderLeaseTimeout = electionTimeout
 	config.NotifyCh = s.notify
+
 	var members raft.Configuration
 	for _, voter := range voters {
 		members.Servers = append(members.Servers, raft.Server{ID: voter, Address: raft.ServerAddress(voter)})
 	}
+
 	_, s.InmemTransport = raft.NewInmemTransport(raft.ServerAddress(id))
 	s.store = raft.NewInmemStore()
 	snapshots := raft.NewInmemSnapshotStore()
+
 	err := raft.BootstrapCluster(config, s.store, s.store, snapshots, s.InmemTransport, members)
 	if err == nil {
 		s.Raft, err = raft.NewRaft(config, emptyFSM{}, store{s.store, s}, store{s.store, s}, snapshots, transport{s.InmemTransport, s})
@@ -62,6 +70,7 @@ func (s *server) start(t *testing.T, id raft.ServerID, electionTimeout time.Dura
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { s.Shutdown() })
 	return s
 }
@@ -158,6 +167,11 @@ func from(id string) raft.RPCHeader {
 	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(id)}
 }
 
+func connect(a, b *server) {
+	a.Connect(b.LocalAddr(), b.InmemTransport)
+	b.Connect(a.LocalAddr(), a.InmemTransport)
+}
+
 func await(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(100 * timeout); !holds(); time.Sleep(time.Millisecond) {
@@ -244,6 +258,7 @@ func TestLateSnapshotUndoesAppliedAndAcknowledgedEntries(t *testing.T) {
 		if isLost := s.store.GetLog(5, &raft.Log{}) != nil; isLost != isMonotonic {
 			t.Errorf("monotonic: %t, but entry 5 is lost: %t", isMonotonic, isLost)
 		}
+
 		// Without entry 3 in its log, it refuses what follows the snapshot, so the leader sends that again.
 		next := &raft.AppendEntriesRequest{RPCHeader: from("2"), Term: 2, PrevLogEntry: 3, PrevLogTerm: 2}
 		if isAccepted := (<-s.deliver(next)).Response.(*raft.AppendEntriesResponse).Success; isAccepted == isMonotonic {
@@ -263,6 +278,7 @@ func TestSnapshotKeepsConflictingEntries(t *testing.T) {
 	if err := s.store.GetLog(5, &kept); err != nil || kept.Term != 2 {
 		t.Errorf("entry 5 has term %d: %v", kept.Term, err)
 	}
+
 	// The server now refuses the entry that follows its own snapshot.
 	next := &raft.AppendEntriesRequest{RPCHeader: from("3"), Term: 3, PrevLogEntry: 3, PrevLogTerm: 3, Entries: []*raft.Log{{Index: 4, Term: 3}}}
 	if (<-s.deliver(next)).Response.(*raft.AppendEntriesResponse).Success {
@@ -277,6 +293,7 @@ func TestFollowerRefusesEntriesThatFollowItsSnapshot(t *testing.T) {
 	if err := s.ReloadConfig(config); err != nil {
 		t.Fatal(err)
 	}
+
 	// The snapshot agrees with the log, which keeps only the uncommitted entries 4 and 5.
 	s.appendUpToFive(t, 0)
 	s.installUpToThree(t, "2", 2)
@@ -325,12 +342,10 @@ func TestFailedTransferBlocksWritesInLaterTerms(t *testing.T) {
 }
 
 func TestLeaderThatRemovesItselfCanBlockElections(t *testing.T) {
-	leader, other := (&server{}).start(t, "1", timeout, "1", "2"), (&server{}).start(t, "2", timeout, "1", "2")
-	connect := func() {
-		leader.Connect(other.LocalAddr(), other.InmemTransport)
-		other.Connect(leader.LocalAddr(), leader.InmemTransport)
-	}
-	connect()
+	leader := (&server{}).start(t, "1", timeout, "1", "2")
+	other := (&server{}).start(t, "2", timeout, "1", "2")
+	connect(leader, other)
+
 	await(t, "a leader", func() bool { return leader.State() == raft.Leader || other.State() == raft.Leader })
 	if other.State() == raft.Leader {
 		leader, other = other, leader
@@ -343,9 +358,10 @@ func TestLeaderThatRemovesItselfCanBlockElections(t *testing.T) {
 	leader.DisconnectAll()
 	other.DisconnectAll()
 	leader.RemoveServer(raft.ServerID(leader.LocalAddr()), 0, 0).Error()
+
 	// The former leader may retry once more, which only a newer term makes harmless.
 	await(t, "a newer term", func() bool { return other.CurrentTerm() > leader.CurrentTerm() })
-	connect()
+	connect(leader, other)
 
 	term := other.CurrentTerm()
 	await(t, "ten more elections", func() bool {
@@ -365,8 +381,8 @@ func TestLeaderThatIsRemovingItselfVerifiesItsLeadershipAlone(t *testing.T) {
 	}}
 	old.start(t, "1", time.Hour, "1", "2")
 	other := (&server{}).start(t, "2", timeout, "1", "2")
-	old.Connect(other.LocalAddr(), other.InmemTransport)
-	other.Connect(old.LocalAddr(), old.InmemTransport)
+	connect(old, other)
+
 	await(t, "a transfer to server 1", func() bool { return other.LeadershipTransfer().Error() == nil })
 	await(t, "a write on server 1", func() bool { return old.Apply(nil, 0).Error() == nil })
 
@@ -386,14 +402,15 @@ func TestResponseFromBeforeTheCallVerifiesDeposedLeader(t *testing.T) {
 			<-release
 		}
 	}}
+
 	// The long timeout stands for a slow clock.
 	old.start(t, "1", time.Hour, "1", "2", "3")
 	second := (&server{}).start(t, "2", timeout, "1", "2", "3")
 	third := (&server{}).start(t, "3", timeout, "1", "2", "3")
-	for _, pair := range [][2]*server{{old, second}, {old, third}, {second, third}} {
-		pair[0].Connect(pair[1].LocalAddr(), pair[1].InmemTransport)
-		pair[1].Connect(pair[0].LocalAddr(), pair[0].InmemTransport)
-	}
+	connect(old, second)
+	connect(old, third)
+	connect(second, third)
+
 	await(t, "a write on server 1", func() bool {
 		second.LeadershipTransferToServer("1", "1").Error()
 		third.LeadershipTransferToServer("1", "1").Error()
@@ -423,6 +440,7 @@ func TestRefusalInPipelineStopsReplication(t *testing.T) {
 		}
 		return request.Term
 	}
+
 	// Server 3 refuses every request in a pipeline, after which the leader should retry without one.
 	go func() {
 		for rpc := range s.pipelines.Consumer() {
@@ -464,6 +482,7 @@ func TestDeposedLeaderSendsItsSuccessorsEntries(t *testing.T) {
 		}
 		return request.Term
 	}
+
 	s.start(t, "1", timeout, "1", "2")
 	await(t, "the no-op entry", func() bool { return s.CommitIndex() == 2 })
 	term := s.CurrentTerm()

@@ -17,6 +17,9 @@ import (
 	"strings"
 )
 
+// protocolVersion is the version of the process protocol that this package speaks.
+const protocolVersion = 1
+
 // Node is one server, from its start until its crash. Nodes must not share any state.
 type Node interface {
 	// Step handles an input. The first has the type "start". A panic is reported as a bug.
@@ -117,16 +120,19 @@ func Serve(hello Hello, newNode func() Node) {
 }
 
 func serve(inputs io.Reader, replies io.Writer, hello Hello, newNode func() Node) error {
-	decoder, encoder, nodes := json.NewDecoder(inputs), json.NewEncoder(replies), map[uint64]Node{}
+	decoder, encoder := json.NewDecoder(inputs), json.NewEncoder(replies)
+	nodes := map[uint64]Node{}
+
 	for {
 		var in Input
 		if err := decoder.Decode(&in); err != nil {
 			return err
 		}
+
 		var reply any = Reply{Seq: in.Seq}
 		switch in.Type {
 		case "hello":
-			reply = helloReply{Seq: in.Seq, Protocol: 1, Hello: hello}
+			reply = helloReply{Seq: in.Seq, Protocol: protocolVersion, Hello: hello}
 		case "drop":
 			if node, ok := nodes[in.Node].(Dropper); ok {
 				node.Drop()
@@ -138,12 +144,14 @@ func serve(inputs io.Reader, replies io.Writer, hello Hello, newNode func() Node
 		default:
 			reply = step(nodes[in.Node], &in)
 		}
+
 		if err := encoder.Encode(reply); err != nil {
 			return err
 		}
 	}
 }
 
+// step passes an input to a node, and turns a panic into a reply with an error.
 func step(node Node, in *Input) (reply Reply) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -151,6 +159,7 @@ func step(node Node, in *Input) (reply Reply) {
 			reply = Reply{Seq: in.Seq, Error: describePanic(value)}
 		}
 	}()
+
 	reply.Seq = in.Seq
 	node.Step(in, &reply)
 	return reply
@@ -159,11 +168,15 @@ func step(node Node, in *Input) (reply Reply) {
 // describePanic returns the panic's text and position, without the addresses that vary between runs.
 func describePanic(value any) string {
 	text := regexp.MustCompile(`0x[0-9a-f]{8,}`).ReplaceAllString(fmt.Sprint(value), "0x…")
+
+	// Skip Callers, this function and the one that has recovered. The position is that of the first frame
+	// that is not part of raising the panic.
 	callers := make([]uintptr, 16)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers)])
 	for {
 		frame, more := frames.Next()
-		if pkg, _, _ := strings.Cut(frame.Function, "."); !more || pkg != "runtime" && pkg != "log" {
+		pkg, _, _ := strings.Cut(frame.Function, ".")
+		if !more || pkg != "runtime" && pkg != "log" {
 			return fmt.Sprintf("%s (%s:%d)", text, path.Base(frame.File), frame.Line)
 		}
 	}

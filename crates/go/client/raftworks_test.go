@@ -29,8 +29,7 @@ func (n *testNode) Step(in *Input, out *Reply) {
 func (n *testNode) Error() string { return "broken at 0xc000012345" }
 
 func TestEachInputGetsItsReply(t *testing.T) {
-	var inputs, want, got strings.Builder
-	for _, exchange := range [][2]string{
+	exchanges := []struct{ input, reply string }{
 		{`{"seq":1,"type":"hello","protocol":1}`, `{"seq":1,"protocol":1,"name":"test"}`},
 		{
 			`{"seq":2,"type":"start","node":8,"now_us":5,"id":3,"heartbeat_us":50,"unknown":1}`,
@@ -47,10 +46,14 @@ func TestEachInputGetsItsReply(t *testing.T) {
 		},
 		{`{"seq":5,"type":"timer","node":8}`, `{"seq":5,"error":"broken at 0x… (raftworks_test.go:25)"}`},
 		{`{"seq":6,"type":"drop","node":8}`, `{"seq":6}`},
-	} {
-		inputs.WriteString(exchange[0] + "\n")
-		want.WriteString(exchange[1] + "\n")
 	}
+	var inputs, want strings.Builder
+	for _, exchange := range exchanges {
+		inputs.WriteString(exchange.input + "\n")
+		want.WriteString(exchange.reply + "\n")
+	}
+
+	var got strings.Builder
 	newNode := func() Node { return &testNode{} }
 	err := serve(strings.NewReader(inputs.String()), &got, Hello{Name: "test"}, newNode)
 	if err != io.EOF || got.String() != want.String() {

@@ -31,11 +31,26 @@ type call struct {
 // expectation returns the value that a parameter must have in a request, if that is known.
 type expectation func(*call) (value uint64, isKnown bool)
 
-// sent returns the requests or the replies of an RPC, without pre-votes.
-func (t *trial) sent(r *rpc, isReply bool) []*call {
+// The amounts by which a field may differ from its expected value.
+var (
+	noOffset = []int64{0}
+	// indexOffsets allows for a solution that counts from 0, or that sends the next index.
+	indexOffsets = []int64{0, 1, -1}
+)
+
+// sent returns the messages of an RPC that have left their servers, without pre-votes.
+func (t *trial) sent(r *rpc) []*call {
 	return filter(t.lab.calls, func(c *call) bool {
-		return c.sender != nil && c.method == r.method && c.isReply == isReply && !r.isPreVote(c.args)
+		return c.sender != nil && c.method == r.method && !r.isPreVote(c.args)
 	})
+}
+
+func (t *trial) requests(r *rpc) []*call {
+	return filter(t.sent(r), func(c *call) bool { return !c.isReply })
+}
+
+func (t *trial) replies(r *rpc) []*call {
+	return filter(t.sent(r), func(c *call) bool { return c.isReply })
 }
 
 func filter[T any](all []T, keeps func(T) bool) []T {
@@ -54,62 +69,85 @@ func firstOfEachTerm(requests []*call) []*call {
 
 // inferRPCs settles the kind and the fields of each RPC. view is nil without a log.
 func (t *trial) inferRPCs(view logView) {
-	for i := 0; view != nil && i < len(t.samples); i++ {
-		for _, c := range t.samples[i].sent {
-			_, c.state.LastIndex = view(&t.samples[i])
+	hasLog := view != nil
+	if hasLog {
+		for i := range t.samples {
+			for _, c := range t.samples[i].sent {
+				_, c.state.LastIndex = view(&t.samples[i])
+			}
 		}
 	}
+
 	t.findElectionRPCs()
 
 	for _, kind := range rpcKinds {
 		for _, method := range slices.Sorted(maps.Keys(t.lab.rpcs)) {
 			if r := t.lab.rpcs[method]; r.kind == kind && !r.isOnlyPreVote {
-				t.inferFields(r, view != nil)
+				t.inferFields(r, hasLog)
 			}
 		}
 	}
 }
 
-// findElectionRPCs recognizes RequestVote as the last request before a server first leads, and a
-// pre-vote as a request for votes that leaves its sender's term unchanged.
+// findElectionRPCs recognizes the RPCs for votes and pre-votes by their part in the first election.
 func (t *trial) findElectionRPCs() {
 	first, winning := t.firstCampaign()
 	if winning == nil {
 		return
 	}
-	r := t.lab.rpcs[winning.method]
-	hasVotes := slices.ContainsFunc(slices.Collect(maps.Values(t.lab.rpcs)), func(other *rpc) bool {
-		return other.kind == requestVote && !other.isOnlyPreVote
-	})
-	switch {
-	case hasVotes || t.lab.chosen(requestVote.name) != "":
+	t.findRequestVote(winning)
+	t.findPreVote(first, winning)
+}
+
+// findRequestVote takes the last request before a server first leads for RequestVote, unless that RPC
+// is known already.
+func (t *trial) findRequestVote(winning *call) {
+	if t.lab.chosen(requestVote.name) != "" {
+		return
+	}
+	for _, r := range t.lab.rpcs {
+		if r.kind == requestVote && !r.isOnlyPreVote {
+			return
+		}
+	}
+
+	switch r := t.lab.rpcs[winning.method]; {
 	case r.kind == nil && len(t.lab.rpcs) > 1:
 		t.lab.matchFields(r, requestVote)
 	case r.kind != requestVote:
 		// One method carries every kind of message.
 		r.kind = nil
 	}
+}
 
+// findPreVote takes the first request of the trial for a pre-vote if it left its sender's term unchanged.
+func (t *trial) findPreVote(first, winning *call) {
 	early := t.lab.rpcs[first.method]
+	vote := t.lab.rpcs[winning.method]
 	hasKeptTerm := first.state.Term == 0 && winning.state.Term > 0
-	if r.kind != requestVote || !hasKeptTerm || early.isPreVote(first.args) {
+	if vote.kind != requestVote || !hasKeptTerm || early.isPreVote(first.args) {
 		return
 	}
-	if early != r {
+
+	if early != vote {
 		if early.kind == nil || early.kind == requestVote {
 			t.lab.matchFields(early, requestVote)
 			early.isOnlyPreVote = true
 		}
 		return
 	}
-	for _, f := range r.arguments {
-		if f.accepted = literal(f.in(first.args)); f.isCode && f.accepted != literal(f.in(winning.args)) && r.isUnused(f, false) {
-			r.preVote = &f
+
+	// Votes and pre-votes share a method, so an argument must tell them apart.
+	for _, f := range vote.arguments {
+		f.accepted = literal(f.in(first.args))
+		if f.isCode && f.accepted != literal(f.in(winning.args)) && vote.isUnusedArgument(f) {
+			vote.preVote = &f
 			return
 		}
 	}
+
 	// Taking a pre-vote for a vote would cause false alarms.
-	r.kind = nil
+	vote.kind = nil
 }
 
 // firstCampaign returns the first request of the trial, and the last one that its first leader sent before
@@ -120,8 +158,12 @@ func (t *trial) firstCampaign() (first, winning *call) {
 		if s.isLeader {
 			return first, latest[s.id]
 		}
-		for _, c := range filter(s.sent, func(c *call) bool { return !c.isReply }) {
-			if latest[s.id] = c; first == nil {
+		for _, c := range s.sent {
+			if c.isReply {
+				continue
+			}
+			latest[s.id] = c
+			if first == nil {
 				first = c
 			}
 		}
@@ -130,11 +172,12 @@ func (t *trial) firstCampaign() (first, winning *call) {
 }
 
 func (t *trial) inferFields(r *rpc, hasLog bool) {
-	requests := filter(t.sent(r, false), func(c *call) bool { return c.state.isCurrent })
+	requests := filter(t.requests(r), func(c *call) bool { return c.state.isCurrent })
 	t.inferTerms(r, requests)
 	if r.problems["term"] != "" {
 		return
 	}
+
 	t.inferOutcome(r)
 	if !hasLog {
 		return
@@ -152,7 +195,8 @@ func (t *trial) inferFields(r *rpc, hasLog bool) {
 
 func (t *trial) inferTerms(r *rpc, requests []*call) {
 	r.reject("term", r.termDisagreement(requests))
-	t.findArgument(r, "term", firstOfEachTerm(requests), func(c *call) (uint64, bool) { return c.state.Term, true }, 0)
+	senderTerm := func(c *call) (uint64, bool) { return c.state.Term, true }
+	t.findArgument(r, "term", firstOfEachTerm(requests), senderTerm, noOffset)
 
 	// Snapshots and replies show too few terms, but a solution tends to use one name for all.
 	if f, ok := r.fields["term"]; ok && r.kind != installSnapshot {
@@ -164,6 +208,8 @@ func (t *trial) inferTerms(r *rpc, requests []*call) {
 		delete(r.problems, "term")
 	}
 	t.adopt(r, "replyTerm", filter(r.results, isTerm))
+
+	// A field that was found by its name alone has not been verified yet.
 	r.reject("term", r.termDisagreement(requests))
 }
 
@@ -173,23 +219,28 @@ func (t *trial) inferLastEntry(r *rpc, requests []*call) {
 			r.reject("lastLogIndex", fmt.Sprintf("was %d when the candidate's log ended at index %d", index, c.state.LastIndex))
 		}
 	}
-	t.findArgument(r, "lastLogTerm", requests, func(c *call) (uint64, bool) { return t.termAt(c.state.LastIndex) }, 0)
 
-	// The trial's candidates have committed their whole logs, so only its name gives such a field away.
-	r.arguments = filter(r.arguments, func(f messageField) bool { return !hasWord(normalize(f.name), "commit", "appl") })
-	t.findArgument(r, "lastLogIndex", requests, func(c *call) (uint64, bool) { return c.state.LastIndex, true }, indexOffsets...)
+	lastTerm := func(c *call) (uint64, bool) { return t.termAt(c.state.LastIndex) }
+	t.findArgument(r, "lastLogTerm", requests, lastTerm, noOffset)
+
+	// The trial's candidates have committed their whole logs, so only its name tells a commit index
+	// from the last index.
+	r.arguments = filter(r.arguments, func(f messageField) bool {
+		return !hasWord(normalize(f.name), "commit", "appl")
+	})
+	lastIndex := func(c *call) (uint64, bool) { return c.state.LastIndex, true }
+	t.findArgument(r, "lastLogIndex", requests, lastIndex, indexOffsets)
 }
-
-// indexOffsets allows for a solution that counts from 0, or that sends the next index.
-var indexOffsets = []int64{0, 1, -1}
 
 func (t *trial) inferPreviousEntry(r *rpc, requests []*call) {
 	r.reject("prevLogIndex", r.previousIndexDisagreement(requests))
 	isFamiliar := r.problems["prevLogIndex"] == ""
-	t.findArgument(r, "prevLogIndex", requests, func(c *call) (uint64, bool) {
+
+	previousIndex := func(c *call) (uint64, bool) {
 		first, isClaimed := t.claims[c.firstCommand]
 		return first.index - 1, isClaimed
-	}, indexOffsets...)
+	}
+	t.findArgument(r, "prevLogIndex", requests, previousIndex, indexOffsets)
 	if r.problems["prevLogIndex"] != "" {
 		return
 	}
@@ -199,7 +250,7 @@ func (t *trial) inferPreviousEntry(r *rpc, requests []*call) {
 	if !isFamiliar && !r.fields["prevLogTerm"].agrees(requests, previousTerm) {
 		r.reject("prevLogTerm", "was not always the term of the previous entry")
 	}
-	t.findArgument(r, "prevLogTerm", requests, previousTerm, 0)
+	t.findArgument(r, "prevLogTerm", requests, previousTerm, noOffset)
 }
 
 // termAt returns the term that Start gave for an index, unless it gave none or several.
@@ -215,11 +266,12 @@ func (e *evidence) termAt(index uint64) (term uint64, isKnown bool) {
 }
 
 // findArgument looks for the field of an unread parameter among those that have no other meaning.
-func (t *trial) findArgument(r *rpc, name string, requests []*call, expected expectation, offsets ...int64) {
+func (t *trial) findArgument(r *rpc, name string, requests []*call, expected expectation, offsets []int64) {
 	for _, offset := range offsets {
 		var matches []messageField
 		for _, f := range r.arguments {
-			if f.offset = offset; isInteger(f.kind) && r.isUnused(f, false) && f.agrees(requests, expected) {
+			f.offset = offset
+			if isInteger(f.kind) && r.isUnusedArgument(f) && f.agrees(requests, expected) {
 				matches = append(matches, f)
 			}
 		}
@@ -231,11 +283,14 @@ func (t *trial) findArgument(r *rpc, name string, requests []*call, expected exp
 func (f messageField) agrees(requests []*call, expected expectation) bool {
 	seen := map[uint64]bool{}
 	for _, c := range requests {
-		if value, isKnown := expected(c); isKnown {
-			if seen[value] = true; f.number(c.args) != value {
-				return false
-			}
+		value, isKnown := expected(c)
+		if !isKnown {
+			continue
 		}
+		if f.number(c.args) != value {
+			return false
+		}
+		seen[value] = true
 	}
 	return len(seen) > 1
 }
@@ -245,7 +300,7 @@ func (t *trial) isSought(r *rpc, name string) bool {
 	return r.problems[name] != "" && t.lab.chosen(r.kind.name+"."+name) == ""
 }
 
-// adopt reads such a parameter from the only matching field.
+// adopt reads a sought parameter from the matching field, if there is exactly one.
 func (t *trial) adopt(r *rpc, name string, matches []messageField) {
 	if t.isSought(r, name) && len(matches) == 1 {
 		r.fields[name] = matches[0]
@@ -261,15 +316,24 @@ func (r *rpc) reject(name, disagreement string) {
 	}
 }
 
-func (r *rpc) isUnused(f messageField, isResult bool) bool {
+// isUnusedArgument returns whether no parameter is read from a field of the request.
+func (r *rpc) isUnusedArgument(f messageField) bool {
 	return !slices.ContainsFunc(r.kind.parameters, func(p parameter) bool {
-		return p.isResult == isResult && r.fields[p.name].name == f.name
+		return !p.isResult && r.fields[p.name].name == f.name
+	})
+}
+
+// isUnusedResult returns whether no parameter is read from a field of the reply.
+func (r *rpc) isUnusedResult(f messageField) bool {
+	return !slices.ContainsFunc(r.kind.parameters, func(p parameter) bool {
+		return p.isResult && r.fields[p.name].name == f.name
 	})
 }
 
 // argument returns a parameter of a request, or 0 if it is not read.
 func (r *rpc) argument(c *call, name string) uint64 { return r.fields[name].number(c.args) }
 
+// termDisagreement says how the term in the requests contradicts their senders, or returns "".
 func (r *rpc) termDisagreement(requests []*call) string {
 	hasAgreed := len(requests) == 0
 	for _, c := range requests {
@@ -279,6 +343,7 @@ func (r *rpc) termDisagreement(requests []*call) string {
 		}
 		hasAgreed = hasAgreed || term == c.state.Term
 	}
+
 	if !hasAgreed {
 		return "was never the term of its sender"
 	}
@@ -291,7 +356,8 @@ func (r *rpc) previousIndexDisagreement(requests []*call) string {
 	for _, c := range requests {
 		previous, _ := scalar(r.fields["prevLogIndex"].in(c.args))
 		count := int64(r.argument(c, "entries"))
-		end, last := previous+count, int64(c.state.LastIndex)
+		end := previous + count
+		last := int64(c.state.LastIndex)
 		if end > last {
 			return fmt.Sprintf("plus the number of entries was %d when the leader's log ended at index %d", end, last)
 		}
@@ -300,6 +366,7 @@ func (r *rpc) previousIndexDisagreement(requests []*call) string {
 			hasReachedEnd = hasReachedEnd || end == last
 		}
 	}
+
 	if hasSentEntries && !hasReachedEnd {
 		return "plus the number of entries was never the leader's last index"
 	}

@@ -22,7 +22,9 @@ type state struct {
 }
 
 func (s *state) setRole(term uint64, isLeader bool) {
-	if s.Term, s.Role = term, ""; isLeader {
+	s.Term = term
+	s.Role = ""
+	if isLeader {
 		s.Role = "leader"
 	}
 }
@@ -88,6 +90,7 @@ func isKeptByTerm(value reflect.Value) bool {
 	return value.Kind() == reflect.Map && isInteger(value.Type().Key().Kind()) && isInteger(value.Type().Elem().Kind())
 }
 
+// number returns the value of the field. For a map, that is its value for the current term.
 func (f *field) number(s *server) int64 {
 	value := f.in(s)
 	if isKeptByTerm(value) {
@@ -136,16 +139,20 @@ type logLayout struct {
 type origin int
 
 const (
+	// fromZero is for a log that is never compacted.
 	fromZero origin = iota
+	// fromEntry is for entries that store their own indexes.
 	fromEntry
+	// fromField counts from a private field, such as lastIncludedIndex.
 	fromField
+	// fromPersistedSnapshot counts from the index of the snapshot in the Persister.
 	fromPersistedSnapshot
 )
 
 // entrySlice is a field that looks like a log.
 type entrySlice struct {
 	field
-	// The fields of an entry. index may be nil.
+	// The fields of an entry. entryIndex may be nil.
 	term, command, entryIndex []int
 }
 
@@ -161,12 +168,14 @@ func (l *entrySlice) read(s *server) (raw rawLog) {
 	if !slice.IsValid() {
 		return raw
 	}
+
 	raw.entries = make([]raftworks.Entry, slice.Len())
 	for i := range raw.entries {
 		entry := reflect.Indirect(slice.Index(i))
 		if !entry.IsValid() {
 			continue
 		}
+
 		term, _ := scalar(entry.FieldByIndex(l.term))
 		raw.entries[i].Term = uint64(max(term, 0))
 		if command := entry.FieldByIndex(l.command).Elem(); command.Kind() == reflect.Int {
@@ -179,10 +188,28 @@ func (l *entrySlice) read(s *server) (raw rawLog) {
 	return raw
 }
 
+// read returns the index of a server's snapshot and the entries after it.
+func (l *logLayout) read(s *server) (base uint64, entries []raftworks.Entry) {
+	var originValue int64
+	if l.origin == fromField {
+		originValue = l.originField.number(s)
+	}
+	base, entries = l.interpret(l.entries.read(s), originValue, s.learnSnapshot(s.saved.Snapshot).index)
+
+	if l.end != nil {
+		count := l.end.number(s) + l.endOffset - int64(base)
+		if 0 <= count && count < int64(len(entries)) {
+			entries = entries[:count]
+		}
+	}
+	return base, entries
+}
+
 // interpret returns the index of the snapshot and the entries after it. The log and the persisted
 // snapshot need not change together, so the later of the two counts.
 func (l *logLayout) interpret(raw rawLog, originValue int64, persisted uint64) (uint64, []raftworks.Entry) {
-	length, first := int64(len(raw.entries)), l.offset
+	length := int64(len(raw.entries))
+	first := l.offset
 	switch l.origin {
 	case fromEntry:
 		if length == 0 {
@@ -194,6 +221,7 @@ func (l *logLayout) interpret(raw rawLog, originValue int64, persisted uint64) (
 	case fromPersistedSnapshot:
 		first += int64(persisted)
 	}
+
 	base := max(first+l.placeholders-1, int64(persisted))
 	return uint64(base), raw.entries[min(base+1-first, length):]
 }
@@ -203,53 +231,67 @@ func (l *layout) knowsCandidates() bool { return l.role != nil && l.candidateRol
 
 // read updates the state of a server.
 func (l *layout) read(s *server) {
-	state := &s.state
-	if !state.isCurrent && l.term != nil {
-		// The server may be halfway through a step-down, with the new term and the old role.
-		term := uint64(max(l.term.number(s), 0))
-		isLeader := state.Role == "leader"
-		if l.role != nil {
-			isLeader = l.role.number(s) == l.leaderRole
-		}
-		state.setRole(term, isLeader && term == state.Term)
-	}
-	if state.Role == "" && l.knowsCandidates() && l.role.number(s) == *l.candidateRole {
-		state.Role = "candidate"
-	}
-	if state.VotedFor = 0; l.vote != nil && state.Term > 0 {
-		if vote, voters := l.vote.number(s)-l.firstPeer, s.node.Setup.Voters; 0 <= vote && vote < int64(len(voters)) {
-			state.VotedFor = voters[vote]
-		}
-	}
+	l.readRole(s)
+	s.state.VotedFor = l.readVote(s)
+
 	if l.log == nil {
-		state.CommitIndex, state.LastIndex = s.highest, s.highest
+		s.state.CommitIndex, s.state.LastIndex = s.highest, s.highest
 		return
 	}
 	l.readLog(s)
 }
 
+// readRole adds what GetState has not said about the term and the role of a server.
+func (l *layout) readRole(s *server) {
+	state := &s.state
+	if !state.isCurrent && l.term != nil {
+		term := uint64(max(l.term.number(s), 0))
+		isLeader := state.Role == "leader"
+		if l.role != nil {
+			isLeader = l.role.number(s) == l.leaderRole
+		}
+		// The server may be halfway through a step-down, with the new term and the old role.
+		state.setRole(term, isLeader && term == state.Term)
+	}
+
+	if state.Role == "" && l.knowsCandidates() && l.role.number(s) == *l.candidateRole {
+		state.Role = "candidate"
+	}
+}
+
+// readVote returns the ID of the candidate that a server has voted for, or 0.
+func (l *layout) readVote(s *server) uint64 {
+	if l.vote == nil || s.state.Term == 0 {
+		return 0
+	}
+
+	voters := s.node.Setup.Voters
+	peer := l.vote.number(s) - l.firstPeer
+	if peer < 0 || peer >= int64(len(voters)) {
+		return 0
+	}
+	return voters[peer]
+}
+
 // readLog updates the log, the snapshot and the commit index of a server.
 func (l *layout) readLog(s *server) {
 	state := &s.state
-	var originValue int64
-	if l.log.origin == fromField {
-		originValue = l.log.originField.number(s)
-	}
-	base, entries := l.log.interpret(l.log.entries.read(s), originValue, s.learnSnapshot(s.saved.Snapshot).index)
-	if l.log.end != nil {
-		if count := l.log.end.number(s) + l.log.endOffset - int64(base); 0 <= count && count < int64(len(entries)) {
-			entries = entries[:count]
-		}
-	}
+	base, entries := l.log.read(s)
+
 	// Halfway through an update, the entries may have made way for a snapshot that we cannot see yet.
 	isHalfway := !state.isCurrent && (!s.knowsTermAt(base) || len(entries) == 0 && base <= state.SnapshotIndex)
 	if !isHalfway {
 		state.SnapshotIndex, state.entries = base, entries
 	}
+
 	// A solution may deliver a snapshot before it replaces its log.
-	if entry, isKnown := state.entry(s.compacted); s.compacted > state.SnapshotIndex && (!isKnown || entry.Term != s.snapshotTerms[s.compacted]) {
-		state.SnapshotIndex, state.entries = s.compacted, nil
+	if s.compacted > state.SnapshotIndex {
+		entry, isKnown := state.entry(s.compacted)
+		if !isKnown || entry.Term != s.snapshotTerms[s.compacted] {
+			state.SnapshotIndex, state.entries = s.compacted, nil
+		}
 	}
+
 	// The protocol has no way to say that a term is unknown, and the checks would take 0 for a fact.
 	if !s.knowsTermAt(state.SnapshotIndex) {
 		sim.Fatal(unreadableLog+" the private fields disagree with the snapshots: the log starts after index %d, "+
@@ -257,20 +299,27 @@ func (l *layout) readLog(s *server) {
 	}
 	state.SnapshotTerm = s.snapshotTerms[state.SnapshotIndex]
 	state.LastIndex = state.SnapshotIndex + uint64(len(state.entries))
-	if isHalfway {
-		state.CommitIndex = max(state.CommitIndex, s.highest, state.SnapshotIndex)
-		return
+
+	if !isHalfway {
+		state.CommitIndex = l.readCommit(s)
 	}
-	state.CommitIndex = max(s.highest, state.SnapshotIndex)
-	if l.commit != nil {
-		// It may also commit a snapshot before that. The entries in its log are then not the committed ones.
-		if commit := uint64(max(l.commit.number(s)+l.commitOffset, 0)); commit <= state.LastIndex {
-			state.CommitIndex = max(state.CommitIndex, commit)
-		}
-	}
+	state.CommitIndex = max(state.CommitIndex, s.highest, state.SnapshotIndex)
 }
 
-var roleNames = map[string]string{"term": "term", "role": "role", "vote": "vote", "log": "log", "commit": "commit index"}
+// readCommit returns the commit index in a server's private field, or 0 if that cannot be used.
+func (l *layout) readCommit(s *server) uint64 {
+	if l.commit == nil {
+		return 0
+	}
+
+	// A solution may commit a snapshot before it replaces its log. The entries in the log are then not
+	// the committed ones.
+	commit := uint64(max(l.commit.number(s)+l.commitOffset, 0))
+	if commit > s.state.LastIndex {
+		return 0
+	}
+	return commit
+}
 
 // describe says which fields are read, and what is not checked without the others.
 func (l *layout) describe(lab *lab) string {
@@ -279,43 +328,63 @@ func (l *layout) describe(lab *lab) string {
 	if lab.PublicAPI {
 		return "Reading no private fields, so votes, the RPCs, " + withoutLog + ".\n" + withoutCandidates
 	}
-	var found []string
-	var missing string
+
+	notes := fieldNotes{problems: l.problems}
 	if !l.knowsCandidates() {
-		missing = withoutCandidates
-	}
-	note := func(role string, f *field, loss string) {
-		if f != nil {
-			found = append(found, role+"="+f.name)
-		} else {
-			problem := cmp.Or(l.problems[role], unrecognized)
-			missing += fmt.Sprintf("Cannot read the %s, so %s: %s. Name it with --field %s=NAME.\n", roleNames[role], loss, problem, role)
-		}
+		notes.missing = withoutCandidates
 	}
 	if l.term == nil {
-		note("term", nil, "votes, the RPCs, "+withoutLog)
-		return missing
+		notes.add("term", nil, "votes, the RPCs, "+withoutLog)
+		return notes.String()
 	}
+
 	if lab.chosen("role") != "" {
-		note("role", l.role, "only GetState shows it")
+		notes.add("role", l.role, "only GetState shows it")
 	}
-	note("vote", l.vote, "a forgotten vote is noticed later, if at all")
+	notes.add("vote", l.vote, "a forgotten vote is noticed later, if at all")
+
 	switch {
 	case l.log != nil:
-		note("log", &l.log.entries.field, "")
+		notes.add("log", &l.log.entries.field, "")
 		if lab.parts.replication {
-			note("commit", l.commit, "")
+			notes.add("commit", l.commit, "")
 		}
 		if l.log.origin == fromField {
-			note("snapshot", l.log.originField, "")
+			notes.add("snapshot", l.log.originField, "")
 		}
 	case l.lacksOnlyCommit:
-		note("commit", nil, withoutLog)
+		notes.add("commit", nil, withoutLog)
 	case lab.parts.replication:
-		note("log", nil, withoutLog)
+		notes.add("log", nil, withoutLog)
 	}
-	if len(found) == 0 {
-		return missing
+	return notes.String()
+}
+
+// fieldNotes collects the description of a layout.
+type fieldNotes struct {
+	problems map[string]string
+	// found has an item such as "log=entries" for each field that is read.
+	found []string
+	// missing has a line about each field that is not.
+	missing string
+}
+
+var roleNames = map[string]string{"term": "term", "role": "role", "vote": "vote", "log": "log", "commit": "commit index"}
+
+// add notes the field for a role. If f is nil, loss says what is not checked without it.
+func (n *fieldNotes) add(role string, f *field, loss string) {
+	if f != nil {
+		n.found = append(n.found, role+"="+f.name)
+		return
 	}
-	return "Reading the fields: " + strings.Join(found, ", ") + "\n" + missing
+	problem := cmp.Or(n.problems[role], unrecognized)
+	n.missing += fmt.Sprintf("Cannot read the %s, so %s: %s. Name it with --field %s=NAME.\n",
+		roleNames[role], loss, problem, role)
+}
+
+func (n *fieldNotes) String() string {
+	if len(n.found) == 0 {
+		return n.missing
+	}
+	return "Reading the fields: " + strings.Join(n.found, ", ") + "\n" + n.missing
 }

@@ -26,13 +26,17 @@ type evidence struct {
 	// lastSnapshot is the highest index at which a snapshot was requested so far.
 	lastSnapshot uint64
 	// requesters has the terms in which each server has sent requests.
-	requesters map[[2]uint64]bool
+	requesters map[serverTerm]bool
 	// termName is the name of the term in the requests that were examined last.
 	termName string
 	// problems becomes that of the layout.
 	problems map[string]string
 }
 
+// serverTerm identifies a server in one term.
+type serverTerm struct{ id, term uint64 }
+
+// sample is the state of one server after a step of the trial.
 type sample struct {
 	id, term                         uint64
 	isLeader                         bool
@@ -51,45 +55,65 @@ type logView func(*sample) (base, last uint64)
 
 func (e *evidence) noteRequest(m *member) {
 	if e.requesters == nil {
-		e.requesters = map[[2]uint64]bool{}
+		e.requesters = map[serverTerm]bool{}
 	}
-	e.requesters[[2]uint64{m.id, m.server.state.Term}] = true
+	e.requesters[serverTerm{m.id, m.server.state.Term}] = true
 }
 
+// record collects the evidence from a step in which m has sent these messages.
 func (e *evidence) record(m *member, sent []*call) {
 	s := m.server
 	if e.claims == nil {
 		e.claims = map[uint64]position{}
 		e.findCandidates(reflect.ValueOf(s.raft), field{})
 	}
+
 	for _, claim := range s.claims {
-		if known := e.claims[claim.command]; claim.command != 0 {
-			e.claims[claim.command] = position{claim.index, max(claim.term, known.term)}
-			e.lastClaimed = max(e.lastClaimed, claim.index)
+		if claim.command == 0 {
+			continue
 		}
+		// Only Start gives a term, which a later claim from applyCh must not erase.
+		term := max(claim.term, e.claims[claim.command].term)
+		e.claims[claim.command] = position{claim.index, term}
+		e.lastClaimed = max(e.lastClaimed, claim.index)
 	}
 	s.claims = nil
-	if !s.state.isCurrent {
-		return
+
+	if s.state.isCurrent {
+		e.takeSample(m, sent)
 	}
+}
+
+func (e *evidence) takeSample(m *member, sent []*call) {
+	s := m.server
 	next := sample{
-		id: m.id, term: s.state.Term, isLeader: s.state.Role == "leader", sent: sent,
-		applied: s.applied, persisted: s.learnSnapshot(s.saved.Snapshot).index, lastSnapshot: e.lastSnapshot,
+		id:           m.id,
+		term:         s.state.Term,
+		isLeader:     s.state.Role == "leader",
+		applied:      s.applied,
+		persisted:    s.learnSnapshot(s.saved.Snapshot).index,
+		lastSnapshot: e.lastSnapshot,
+		hasApplied:   s.applied > m.sampledApplied,
+		sent:         sent,
 	}
-	next.hasApplied, m.sampledApplied = s.applied > m.sampledApplied, s.applied
 	for _, f := range e.scalars {
 		next.scalars = append(next.scalars, f.number(s))
 	}
 	for i := range e.slices {
 		next.logs = append(next.logs, e.slices[i].read(s))
 	}
+
 	e.samples = append(e.samples, next)
+	m.sampledApplied = s.applied
 }
 
+// findCandidates collects the scalars and the slices of entries in a struct, and in those inside it.
 func (e *evidence) findCandidates(value reflect.Value, parent field) {
-	if value = reflect.Indirect(value); value.Kind() != reflect.Struct || len(parent.index) >= maxDepth {
+	value = reflect.Indirect(value)
+	if value.Kind() != reflect.Struct || len(parent.index) >= maxDepth {
 		return
 	}
+
 	for i := range value.NumField() {
 		name := strings.TrimPrefix(parent.name+"."+value.Type().Field(i).Name, ".")
 		f := field{name, append(slices.Clone(parent.index), i)}
@@ -118,11 +142,13 @@ func asEntrySlice(f field, t reflect.Type) (log entrySlice, ok bool) {
 	if t.Kind() != reflect.Struct {
 		return log, false
 	}
+
 	log.field, log.command = f, commandPath(t)
 	var otherNumber []int
 	for i := range t.NumField() {
 		member := t.Field(i)
-		name, isNumber := normalize(member.Name), reflect.Zero(member.Type).CanInt() || reflect.Zero(member.Type).CanUint()
+		name := normalize(member.Name)
+		isNumber := reflect.Zero(member.Type).CanInt() || reflect.Zero(member.Type).CanUint()
 		switch {
 		case isNumber && strings.Contains(name, "term") && log.term == nil:
 			log.term = member.Index
@@ -132,6 +158,7 @@ func asEntrySlice(f field, t reflect.Type) (log entrySlice, ok bool) {
 			otherNumber = member.Index
 		}
 	}
+
 	if log.term == nil {
 		log.term = otherNumber
 	}
@@ -143,6 +170,7 @@ func commandPath(entry reflect.Type) []int {
 	if entry.Kind() == reflect.Pointer {
 		entry = entry.Elem()
 	}
+
 	for i := 0; entry.Kind() == reflect.Struct && i < entry.NumField(); i++ {
 		switch member := entry.Field(i).Type; member.Kind() {
 		case reflect.Interface:
@@ -160,6 +188,7 @@ func commandPath(entry reflect.Type) []int {
 func (t *trial) infer() (l layout) {
 	t.problems = map[string]string{}
 	l.problems = t.problems
+
 	if t.lab.PublicAPI {
 		return l
 	}
@@ -167,6 +196,7 @@ func (t *trial) infer() (l layout) {
 		t.noteProblem("term", "GetState never returned at once")
 		return l
 	}
+
 	l.term = t.findScalar("term", t.termDisagreement, "currentterm", "term", "")
 	t.findRole(&l)
 
@@ -176,15 +206,18 @@ func (t *trial) infer() (l layout) {
 	}
 
 	var view logView
-	if l.log, view = t.findLog(); l.log != nil {
+	l.log, view = t.findLog()
+	if l.log != nil {
 		t.findEnd(l.log, view)
 		t.findCommit(&l, view)
 		// A server applies entries later than it commits them, possibly in another term. Taking one for
 		// the other would make a correct commit look unjustified.
 		if l.commit == nil && t.lab.parts.replication {
-			l.log, view, l.lacksOnlyCommit = nil, nil, true
+			l.log, view = nil, nil
+			l.lacksOnlyCommit = true
 		}
 	}
+
 	t.inferRPCs(view)
 	t.findVote(&l)
 	return l
@@ -205,8 +238,10 @@ func (t *trial) findRole(l *layout) {
 		t.noteProblem("role", "no leader was elected on a reliable network")
 		return
 	}
+
 	l.role = t.findScalar("role", func(i int) string {
-		l.leaderRole, l.candidateRole = t.samples[leader].scalars[i], t.valueBeforeWinning(i)
+		l.leaderRole = t.samples[leader].scalars[i]
+		l.candidateRole = t.valueBeforeWinning(i)
 		if t.always(func(s *sample) bool { return s.isLeader == (s.scalars[i] == l.leaderRole) }) {
 			return ""
 		}
@@ -219,6 +254,7 @@ func (t *trial) findCommit(l *layout, view logView) {
 		initial := t.samples[0].scalars[i]
 		l.commitOffset = max(-initial, 0)
 		disagreement := t.commitDisagreement(i, l.commitOffset, view)
+
 		// It may be the first index that is not committed.
 		if disagreement != "" && initial == 1 && t.commitDisagreement(i, -1, view) == "" {
 			l.commitOffset = -1
@@ -248,13 +284,21 @@ func (e *evidence) always(holds func(*sample) bool) bool {
 	return true
 }
 
+// hasAppliedAny returns whether any server has applied an entry in the trial.
+func (e *evidence) hasAppliedAny() bool {
+	return !e.always(func(s *sample) bool { return s.applied == 0 })
+}
+
 // chosenName returns the private field that the student has named for a role, or "".
 func (t *trial) chosenName(role string) string {
 	name := t.lab.chosen(role)
+	if name == "" {
+		return ""
+	}
+
 	isScalar := slices.ContainsFunc(t.scalars, func(f *field) bool { return f.name == name })
 	isSlice := slices.ContainsFunc(t.slices, func(log entrySlice) bool { return log.name == name })
 	switch {
-	case name == "":
 	case role == "log" && !isSlice:
 		sim.Fatal("Raft has no field %s that is a slice of entries, each with a term and a command", name)
 	case role != "log" && !isScalar:
@@ -270,7 +314,8 @@ func (t *trial) candidates(role string, words ...string) (all []int) {
 	for _, word := range words {
 		for i, f := range t.scalars {
 			name := normalize(f.name[strings.LastIndex(f.name, ".")+1:])
-			if (f.name == chosen || chosen == "" && strings.Contains(name, word)) && !slices.Contains(all, i) {
+			isMatch := f.name == chosen || chosen == "" && strings.Contains(name, word)
+			if isMatch && !slices.Contains(all, i) {
 				all = append(all, i)
 			}
 		}
@@ -304,10 +349,13 @@ func (e *evidence) noteProblem(role, problem string) {
 // returns nil if those differ, or if a follower has the same value.
 func (t *trial) valueBeforeWinning(i int) (value *int64) {
 	// A new server need not be a follower, because it may campaign at once.
-	follower := slices.IndexFunc(t.samples, func(s sample) bool { return !s.isLeader && !t.requesters[[2]uint64{s.id, s.term}] })
+	follower := slices.IndexFunc(t.samples, func(s sample) bool {
+		return !s.isLeader && !t.requesters[serverTerm{s.id, s.term}]
+	})
 	if follower < 0 {
 		return nil
 	}
+
 	latest := map[uint64]sample{}
 	for _, s := range t.samples {
 		if before, ok := latest[s.id]; ok && s.isLeader && !before.isLeader && before.term == s.term {
@@ -328,61 +376,99 @@ func (t *trial) findLog() (*logLayout, logView) {
 		t.noteProblem("log", "it is turned off with log=none")
 		return nil, nil
 	}
-	type guess struct {
-		origin origin
-		scalar int
-	}
-	guesses := []guess{{fromEntry, 0}, {fromZero, 0}}
-	if t.chosenName("snapshot") != "" {
-		guesses = nil
-	}
-	for _, i := range t.candidates("snapshot", "includ", "snap", "first", "base", "offset", "start", "") {
-		guesses = append(guesses, guess{fromField, i})
-	}
-	guesses = append(guesses, guess{fromPersistedSnapshot, 0})
+	guesses := t.originGuesses()
+
 	// Without a snapshot in the trial, every guess would agree.
 	if t.lab.parts.snapshots && t.always(func(s *sample) bool { return s.persisted == 0 }) {
 		t.noteProblem("log", "no server persisted a snapshot on a reliable network")
 		return nil, nil
 	}
+
 	chosen := t.chosenName("log")
 	for i, entries := range t.slices {
-		var fallback *logLayout
-		var fallbackView logView
-		for _, guess := range guesses {
-			// Some logs have a placeholder only until their first snapshot.
-			initial := int64(len(t.samples[0].logs[i].entries))
-			for _, numbers := range [][2]int64{{initial, 0}, {initial, 1}, {initial, 2}, {0, 0}, {0, 1}} {
-				l := &logLayout{entries: entries, placeholders: numbers[0], origin: guess.origin, originField: t.scalars[guess.scalar], offset: numbers[1]}
-				isPossible := (chosen == "" || chosen == entries.name) && (guess.origin != fromEntry || entries.entryIndex != nil)
-				if !isPossible || !t.always(func(s *sample) bool { return t.logAgrees(l, s, i, guess.scalar) }) || !t.hasEntries(i, l) {
-					continue
-				}
-				view := l.view(i, guess.scalar)
-				if t.keepsAppliedEntries(view) {
-					return l, view
-				}
-				if fallback == nil {
-					fallback, fallbackView = l, view
-				}
-			}
+		if chosen != "" && chosen != entries.name {
+			continue
 		}
-		if fallback != nil {
-			return fallback, fallbackView
+		if l, view := t.fitLog(i, guesses); l != nil {
+			return l, view
 		}
-		if chosen == "" || chosen == entries.name {
-			t.noteProblem("log", entries.name+" does not have the commands at the indexes and terms that Start and applyCh gave (a log with entries that they do not count cannot be read)")
-		}
+		t.noteProblem("log", entries.name+" does not have the commands at the indexes and terms that Start and applyCh gave"+
+			" (a log with entries that they do not count cannot be read)")
 	}
 	t.noteProblem("log", "no field is a slice of entries, each with a term and a command")
 	return nil, nil
 }
 
+// originGuess is a possible origin of the log.
+type originGuess struct {
+	origin origin
+	// scalar is the candidate for originField, which only fromField reads.
+	scalar int
+}
+
+// originGuesses returns the origins to try, in order of preference.
+func (t *trial) originGuesses() []originGuess {
+	var guesses []originGuess
+	if t.chosenName("snapshot") == "" {
+		guesses = []originGuess{{origin: fromEntry}, {origin: fromZero}}
+	}
+	for _, i := range t.candidates("snapshot", "includ", "snap", "first", "base", "offset", "start", "") {
+		guesses = append(guesses, originGuess{origin: fromField, scalar: i})
+	}
+	return append(guesses, originGuess{origin: fromPersistedSnapshot})
+}
+
+// fitLog returns the first layout of a slice that agrees with all samples and loses no applied entry.
+// Failing that, it returns the first that agrees, or nil.
+func (t *trial) fitLog(slice int, guesses []originGuess) (fallback *logLayout, fallbackView logView) {
+	for _, guess := range guesses {
+		for _, l := range t.possibleLayouts(slice, guess) {
+			agrees := t.always(func(s *sample) bool { return t.logAgrees(l, s, slice, guess.scalar) })
+			if !agrees || !t.hasEntries(slice, l) {
+				continue
+			}
+
+			view := l.view(slice, guess.scalar)
+			if t.keepsAppliedEntries(view) {
+				return l, view
+			}
+			if fallback == nil {
+				fallback, fallbackView = l, view
+			}
+		}
+	}
+	return fallback, fallbackView
+}
+
+// possibleLayouts returns the usual ways to number the entries of a slice from an origin.
+func (t *trial) possibleLayouts(slice int, guess originGuess) []*logLayout {
+	entries := t.slices[slice]
+	if guess.origin == fromEntry && entries.entryIndex == nil {
+		return nil
+	}
+
+	initial := int64(len(t.samples[0].logs[slice].entries))
+	layouts := []*logLayout{
+		{placeholders: initial, offset: 0},
+		{placeholders: initial, offset: 1},
+		{placeholders: initial, offset: 2},
+		// Some logs have a placeholder only until their first snapshot.
+		{placeholders: 0, offset: 0},
+		{placeholders: 0, offset: 1},
+	}
+	for _, l := range layouts {
+		l.entries = entries
+		l.origin, l.originField = guess.origin, t.scalars[guess.scalar]
+	}
+	return layouts
+}
+
 // findEnd looks for a field that has moved together with the last index of the log.
 func (t *trial) findEnd(l *logLayout, view logView) {
-	if t.always(func(s *sample) bool { return s.applied == 0 }) {
+	if !t.hasAppliedAny() {
 		return
 	}
+
 	for i, f := range t.scalars {
 		offset := -t.samples[0].scalars[i]
 		isEnd := t.always(func(s *sample) bool {
@@ -425,10 +511,12 @@ func (e *evidence) logAgrees(l *logLayout, s *sample, slice, scalar int) bool {
 	if base > s.lastSnapshot || s.hasApplied && base+uint64(len(entries)) < s.applied {
 		return false
 	}
+
 	for i, entry := range entries {
-		claimed, isClaimed := e.claims[entry.Command]
 		index := base + uint64(i) + 1
-		if entry.Term == 0 || isClaimed && (claimed.index != index || claimed.term != 0 && claimed.term != entry.Term) {
+		claimed, isClaimed := e.claims[entry.Command]
+		fitsClaim := claimed.index == index && (claimed.term == 0 || claimed.term == entry.Term)
+		if entry.Term == 0 || isClaimed && !fitsClaim {
 			return false
 		}
 	}

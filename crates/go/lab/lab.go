@@ -59,6 +59,20 @@ type lab struct {
 // parts says which parts of the lab are tested, besides elections.
 type parts struct{ replication, persistence, snapshots bool }
 
+func (p parts) String() string {
+	text := "A (elections)"
+	if p.replication {
+		text += ", B (log)"
+	}
+	if p.persistence {
+		text += ", C (persistence)"
+	}
+	if p.snapshots {
+		text += ", D (snapshots)"
+	}
+	return text
+}
+
 type timeouts struct {
 	ElectionMinUs uint64 `json:"election_min_us"`
 	ElectionMaxUs uint64 `json:"election_max_us"`
@@ -75,9 +89,11 @@ func Main(options Options) {
 	if required != 4 || signature.NumOut() != 1 {
 		sim.Fatal("Make must have the lab's parameters: peers, me, persister and applyCh")
 	}
+
 	l := &lab{Options: options, rpcs: map[string]*rpc{}}
 	l.checkRoles()
 	silently(l.detect)
+
 	if len(os.Args) > 1 && os.Args[1] == "describe" {
 		fmt.Fprint(sim.Stdout, l.describe())
 		return
@@ -85,18 +101,25 @@ func Main(options Options) {
 	sim.Serve(l.config())
 }
 
+// detect runs the trial, and keeps what it shows about the solution.
 func (l *lab) detect() {
 	os.RwLogsToStderr = true
 
 	// The trial attempts every part that the student has not ruled out.
-	l.parts = parts{l.Parts != 1, l.Parts == 0 || l.Parts >= 3, l.Parts == 0 || l.Parts >= 4}
+	l.parts = parts{
+		replication: l.Parts != 1,
+		persistence: l.Parts == 0 || l.Parts >= 3,
+		snapshots:   l.Parts == 0 || l.Parts >= 4,
+	}
 	l.isInTrial = true
 	t := runTrial(l)
 	if l.Parts == 0 {
 		l.parts = t.parts
 	}
+
 	l.layout = t.infer()
-	l.isInTrial, l.calls = false, nil
+	l.isInTrial = false
+	l.calls = nil
 	l.checkRPCNames(reflect.TypeOf(t.members[0].server.raft))
 }
 
@@ -119,6 +142,7 @@ func (l *lab) checkRoles() {
 			roles = append(roles, kind.name+"."+p.name)
 		}
 	}
+
 	for _, pair := range strings.Fields(l.Fields) {
 		if role, _, _ := strings.Cut(pair, "="); !slices.Contains(roles, role) {
 			sim.Fatal("--field has no role %s\nhelp: the roles are %s", role, strings.Join(roles, ", "))
@@ -129,11 +153,13 @@ func (l *lab) checkRoles() {
 // checkRPCNames ends the process if the student has named a method that does not exist. raft is nil if
 // Make has failed.
 func (l *lab) checkRPCNames(raft reflect.Type) {
+	if raft == nil {
+		return
+	}
 	for _, kind := range rpcKinds {
-		if method := l.chosen(kind.name); method != "" && raft != nil {
-			if _, ok := raft.MethodByName(method); !ok {
-				sim.Fatal("Raft has no exported method %s", method)
-			}
+		method := l.chosen(kind.name)
+		if _, ok := raft.MethodByName(method); method != "" && !ok {
+			sim.Fatal("Raft has no exported method %s", method)
 		}
 	}
 }
@@ -157,19 +183,16 @@ func (l *lab) config() sim.Config {
 	}
 }
 
+// describe tells the student what the trial has detected.
 func (l *lab) describe() string {
-	tested := []string{"A (elections)"}
-	for i, isTested := range []bool{l.parts.replication, l.parts.persistence, l.parts.snapshots} {
-		if isTested {
-			tested = append(tested, []string{"B (log)", "C (persistence)", "D (snapshots)"}[i])
-		}
-	}
-	text := fmt.Sprintf("Testing parts: %s\n", strings.Join(tested, ", "))
+	text := fmt.Sprintf("Testing parts: %s\n", l.parts)
 	if len(l.measuredUs) == 0 {
 		return text + fmt.Sprintf("A new server did not campaign within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
 	}
+
 	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", slices.Min(l.measuredUs)/1000, slices.Max(l.measuredUs)/1000)
-	if 10*l.timeouts.ElectionMaxUs < 11*l.timeouts.ElectionMinUs {
+	isWithinTenPercent := 10*l.timeouts.ElectionMaxUs < 11*l.timeouts.ElectionMinUs
+	if isWithinTenPercent {
 		text += "With so narrow a range, split votes may repeat for any time, so elections that keep repeating are counted but do not fail.\n"
 	}
 	return text + l.layout.describe(l) + l.describeRPCs()
@@ -180,6 +203,7 @@ func (l *lab) describeRPCs() (text string) {
 	if !l.layout.describesMessages() {
 		return ""
 	}
+
 	var found []string
 	for _, method := range slices.Sorted(maps.Keys(l.rpcs)) {
 		r := l.rpcs[method]
@@ -188,6 +212,7 @@ func (l *lab) describeRPCs() (text string) {
 		}
 		text += r.describe(l.layout.log != nil && l.parts.replication)
 	}
+
 	if len(found) == 0 {
 		return text
 	}
@@ -197,7 +222,7 @@ func (l *lab) describeRPCs() (text string) {
 // silently calls f without the solution's debugging output.
 func silently(f func()) {
 	if null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0); err == nil {
-		// Loggers have captured the pointers.
+		// Loggers have captured the pointers, so the files that they point to must change.
 		stdout, stderr := *os.Stdout, *os.Stderr
 		*os.Stdout, *os.Stderr = *null, *null
 		defer func() { *os.Stdout, *os.Stderr = stdout, stderr }()

@@ -17,30 +17,29 @@ type message struct {
 }
 
 // describeMessage returns the protocol's description of a request, or of its reply.
-func (l *lab) describeMessage(method string, args, reply any, isReply bool) raftworks.Object {
+func (l *lab) describeMessage(c call) raftworks.Object {
 	if !l.isInTrial && !l.layout.describesMessages() {
 		return nil
 	}
-	r := l.rpcs[method]
-	if r == nil {
-		r = l.recognize(method, args, reply)
-		// The trial has not verified this method. No check relies on the indexes of a snapshot.
-		if !l.isInTrial && r.kind != installSnapshot {
-			r.kind = nil
-		}
-		l.rpcs[method] = r
-	}
+	r := l.rpcOf(&c)
+
+	// The trial describes a message by its position in calls, so that it can tell which ones were sent.
 	if l.isInTrial {
 		l.calls = append(l.calls, &call{
-			method: method, args: shallowCopy(args), reply: reply, isReply: isReply,
-			body: encode(args), firstCommand: commandIn(r.fields["entries"].in(args)),
+			method:       c.method,
+			args:         shallowCopy(c.args),
+			reply:        c.reply,
+			isReply:      c.isReply,
+			body:         encode(c.args),
+			firstCommand: commandIn(r.fields["entries"].in(c.args)),
 		})
 		return raftworks.Object{"call": len(l.calls) - 1}
 	}
 	if r.kind == nil {
 		return undescribed
 	}
-	m := r.read(args, reply, isReply)
+
+	m := r.read(&c)
 	// Without the log, no check reads these, but the candidate's own vote still counts.
 	if r.kind == requestVote && l.layout.log == nil && r.problems["voteGranted"] == "" {
 		m.Values["lastLogIndex"], m.Values["lastLogTerm"] = m.number("lastLogIndex"), m.number("lastLogTerm")
@@ -48,17 +47,37 @@ func (l *lab) describeMessage(method string, args, reply any, isReply bool) raft
 	return m.describe(r.kind)
 }
 
+// rpcOf returns the RPC of a message, which it recognizes when it first sees the method.
+func (l *lab) rpcOf(c *call) *rpc {
+	if r := l.rpcs[c.method]; r != nil {
+		return r
+	}
+
+	r := l.recognize(c.method, c.args, c.reply)
+	// The trial has not verified this method. No check relies on the indexes of a snapshot.
+	if !l.isInTrial && r.kind != installSnapshot {
+		r.kind = nil
+	}
+	l.rpcs[c.method] = r
+	return r
+}
+
 var undescribed = raftworks.Object{"type": "Other"}
 
-func (r *rpc) read(args, reply any, isReply bool) *message {
-	m := &message{isReply, r.isPreVote(args), map[string]uint64{}}
+// read returns the parameters of a request, or those of a reply and its request.
+func (r *rpc) read(c *call) *message {
+	m := &message{IsReply: c.isReply, IsPreVote: r.isPreVote(c.args), Values: map[string]uint64{}}
 	for _, p := range r.kind.parameters {
-		source := args
+		source := c.args
 		if p.isResult {
-			source = reply
+			source = c.reply
 		}
-		switch f, isKnown := r.fields[p.name]; {
-		case !isKnown || p.isResult && !isReply || !f.in(source).IsValid():
+		f, isKnown := r.fields[p.name]
+		if !isKnown || p.isResult && !c.isReply || !f.in(source).IsValid() {
+			continue
+		}
+
+		switch {
 		case !p.isOutcome():
 			m.Values[p.name] = f.number(source)
 		case f.accepts(source):
@@ -166,7 +185,8 @@ func (m *message) describeVote() raftworks.Object {
 // describeAppend falls back on the protocol's heartbeats, which make no claim about the log.
 func (m *message) describeAppend() raftworks.Object {
 	hasEntries := m.has("entries", "prevLogIndex", "prevLogTerm")
-	previous, count := m.number("prevLogIndex"), m.number("entries")
+	previous := m.number("prevLogIndex")
+	count := m.number("entries")
 	switch {
 	case !m.IsReply && !hasEntries:
 		return raftworks.Object{"type": "Heartbeat", "term": m.number("term")}
@@ -178,6 +198,7 @@ func (m *message) describeAppend() raftworks.Object {
 	case !m.has("success"):
 		return raftworks.Object{"type": "HeartbeatReply"}
 	}
+
 	success, term := m.outcome("success")
 	info := raftworks.Object{"type": "AppendEntriesReply", "term": term, "success": success}
 	// Some solutions accept every heartbeat, and then ignore the reply.

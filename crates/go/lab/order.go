@@ -9,8 +9,12 @@ import (
 	"runtime"
 )
 
-// maxHistory is the number of messages that a report lists up to the wrong one.
-const maxHistory = 4
+const (
+	// maxHistory is the number of messages that a report lists up to the wrong one.
+	maxHistory = 4
+	// maxLookahead is the number of messages that it may list after that.
+	maxLookahead = 2
+)
 
 var orderAdvice = []string{
 	"Why it matters: The service applies messages as they arrive, so it would miss or repeat commands.",
@@ -34,7 +38,8 @@ func (m applyMessage) String() string {
 }
 
 func (s *server) remember(m applyMessage) {
-	if s.history = append(s.history, m); len(s.history) > maxHistory {
+	s.history = append(s.history, m)
+	if len(s.history) > maxHistory {
 		s.history = s.history[1:]
 	}
 }
@@ -46,6 +51,7 @@ func (s *server) failOrder(command applyMessage) {
 	for _, m := range append(s.history, s.nextMessages()...) {
 		lines = append(lines, "  "+m.String())
 	}
+
 	text := fmt.Sprintf("the reader of applyCh got index %d after index %d", command.index, s.applied)
 	s.node.FailOrder(text, command.sender, append(lines, orderAdvice...))
 }
@@ -53,14 +59,20 @@ func (s *server) failOrder(command applyMessage) {
 // nextMessages receives the messages that are about to arrive, which may include the overtaken one.
 func (s *server) nextMessages() (all []applyMessage) {
 	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: s.applyCh}, {Dir: reflect.SelectDefault}}
-	for range 2 {
+	for range maxLookahead {
 		runtime.Gosched()
-		switch _, value, ok, sender := sim.Select(cases); {
-		case !ok:
+		_, value, ok, sender := sim.Select(cases)
+		if !ok {
+			continue
+		}
+
+		switch {
 		case isSnapshot(value):
-			all = append(all, applyMessage{true, value.FieldByName("SnapshotIndex").Int(), sender})
+			index := value.FieldByName("SnapshotIndex").Int()
+			all = append(all, applyMessage{isSnapshot: true, index: index, sender: sender})
 		case value.FieldByName("CommandValid").Bool():
-			all = append(all, applyMessage{false, value.FieldByName("CommandIndex").Int(), sender})
+			index := value.FieldByName("CommandIndex").Int()
+			all = append(all, applyMessage{index: index, sender: sender})
 		}
 	}
 	return all
@@ -71,9 +83,12 @@ func isSnapshot(message reflect.Value) bool {
 	return flag.IsValid() && flag.Bool()
 }
 
+// explainOrder says why the service did not expect the command at index.
 func (s *server) explainOrder(index int64) string {
-	applied, stored := int64(s.applied), int64(s.learnSnapshot(s.persisted().Snapshot).index)
+	applied := int64(s.applied)
+	stored := int64(s.learnSnapshot(s.persisted().Snapshot).index)
 	followsSnapshot := len(s.history) > 0 && s.history[len(s.history)-1].isSnapshot
+
 	switch {
 	case index <= applied && len(s.history) == 0 && applied > 0:
 		return "After a restart, the service begins with the persisted snapshot, which covers this command."

@@ -15,9 +15,10 @@ func (t *trial) inferOutcome(r *rpc) {
 	if r.kind == requestVote {
 		name, problem = "voteGranted", "never granted a vote, although a leader was elected"
 	}
+
 	// Without progress, the field may be right and the solution wrong.
-	replies := t.sent(r, true)
-	if r.acceptingTerms(r.fields[name], replies) == 0 && !t.always(func(s *sample) bool { return s.applied == 0 }) {
+	replies := t.replies(r)
+	if r.acceptingTerms(r.fields[name], replies) == 0 && t.hasAppliedAny() {
 		r.reject(name, problem)
 	}
 	if !t.isSought(r, name) {
@@ -28,15 +29,18 @@ func (t *trial) inferOutcome(r *rpc) {
 	if accepted == nil || slices.Contains(refused, nil) {
 		return
 	}
+
 	var matches []messageField
 	for _, f := range r.results {
 		f.accepted = literal(f.in(accepted.reply))
 		// Unlike a code, an index or a term changes with the leader.
 		isSteady := f.isCode || r.acceptingTerms(f, replies) > 1
-		if isSteady && r.isUnused(f, true) && r.acceptingTerms(f, refused) == 0 {
+		if isSteady && r.isUnusedResult(f) && r.acceptingTerms(f, refused) == 0 {
 			matches = append(matches, f)
 		}
 	}
+
+	// The first adoption that succeeds counts, so a boolean beats another code, and a code beats a number.
 	t.adopt(r, name, filter(matches, func(f messageField) bool { return f.kind == reflect.Bool }))
 	t.adopt(r, name, filter(matches, func(f messageField) bool { return f.isCode }))
 	t.adopt(r, name, matches)
@@ -55,7 +59,7 @@ func (r *rpc) acceptingTerms(f messageField, replies []*call) int {
 
 // probe returns a reply that must be an acceptance, and some that must be refusals. Any may be nil.
 func (t *trial) probe(r *rpc) (accepted *call, refused []*call) {
-	requests := t.sent(r, false)
+	requests := t.requests(r)
 	if r.kind == appendEntries {
 		requests = filter(requests, func(c *call) bool { return r.argument(c, "entries") > 0 })
 	}
@@ -64,11 +68,14 @@ func (t *trial) probe(r *rpc) (accepted *call, refused []*call) {
 	if len(requests) == 0 {
 		return nil, nil
 	}
+
+	// A new server must accept the first request, but refuse it once it has seen a later term.
 	first, last := requests[0], requests[len(requests)-1]
 	if r.argument(first, "term") >= r.argument(last, "term") {
 		return nil, nil
 	}
-	accepted, stale := t.lastReply(first), t.lastReply(last, first)
+	accepted = t.lastReply(first)
+	stale := t.lastReply(last, first)
 
 	// A field could mark only stale requests, so a current one must be refused too: entries that leave
 	// a gap, or a second candidate. With pre-votes, the trial has no second candidate.
@@ -76,7 +83,7 @@ func (t *trial) probe(r *rpc) (accepted *call, refused []*call) {
 		return c.sender.id != first.sender.id && r.argument(c, "term") == r.argument(first, "term")
 	})
 	switch {
-	case len(filter(r.results, func(f messageField) bool { return r.isUnused(f, true) })) == 1:
+	case len(filter(r.results, r.isUnusedResult)) == 1:
 		return accepted, []*call{stale}
 	case r.kind == appendEntries:
 		return accepted, []*call{stale, t.lastReply(last)}
@@ -88,28 +95,38 @@ func (t *trial) probe(r *rpc) (accepted *call, refused []*call) {
 
 // lastReply sends one or two requests to a new server, and returns its reply to the last, or nil.
 func (t *trial) lastReply(requests ...*call) (reply *call) {
+	// The new server needs an ID that none of the senders has.
 	m := &member{id: 1}
 	for slices.ContainsFunc(requests, func(c *call) bool { return c.sender.id == m.id }) {
 		m.id++
 	}
-	l, known := t.lab, len(t.lab.calls)
-	alone := startAlone(l, m, 0)
+
+	known := len(t.lab.calls)
+	alone := startAlone(t.lab, m, 0)
 	for number, request := range requests {
 		// Requests from different trials may have the same number, and would count as duplicates.
-		envelope, err := json.Marshal(raftworks.Object{"call": number, "method": request.method, "body": request.body})
-		check(err)
-		before := len(l.calls)
-		reply = nil
-		alone.step(m, raftworks.Input{Type: "message", From: request.sender.id, Message: envelope})
-		alone.runUntil(l.timeouts.ElectionMaxUs, func() bool {
-			if i := slices.IndexFunc(l.calls[before:], func(c *call) bool { return c.isReply }); i >= 0 {
-				reply = l.calls[before+i]
-				reply.sender = m
-			}
-			return reply != nil
-		})
+		reply = alone.repeat(m, request, number)
 	}
+
 	m.node.Drop()
-	l.calls = l.calls[:known]
+	t.lab.calls = t.lab.calls[:known]
+	return reply
+}
+
+// repeat sends a request to m under a new number, and returns the reply, or nil.
+func (t *trial) repeat(m *member, request *call, number int) (reply *call) {
+	envelope, err := json.Marshal(raftworks.Object{"call": number, "method": request.method, "body": request.body})
+	check(err)
+	before := len(t.lab.calls)
+	t.step(m, raftworks.Input{Type: "message", From: request.sender.id, Message: envelope})
+
+	t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool {
+		recent := t.lab.calls[before:]
+		if i := slices.IndexFunc(recent, func(c *call) bool { return c.isReply }); i >= 0 {
+			reply = recent[i]
+			reply.sender = m
+		}
+		return reply != nil
+	})
 	return reply
 }

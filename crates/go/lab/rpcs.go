@@ -99,8 +99,14 @@ type messageField struct {
 
 // recognize matches a method, given its first request, with the paper.
 func (l *lab) recognize(method string, args, reply any) *rpc {
-	r := &rpc{method: method, arguments: messageFields(reflect.TypeOf(args), ""), results: messageFields(reflect.TypeOf(reply), "")}
+	r := &rpc{
+		method:    method,
+		arguments: messageFields(reflect.TypeOf(args), ""),
+		results:   messageFields(reflect.TypeOf(reply), ""),
+	}
+
 	kind := l.kindOf(method, r.arguments)
+	// Whatever its names are, a request that carries one of our snapshots is InstallSnapshot.
 	if kind == nil && l.chosen(installSnapshot.name) == "" && bytes.Contains(encode(args), []byte(snapshotMagic)) {
 		kind = installSnapshot
 	}
@@ -112,29 +118,41 @@ func (l *lab) recognize(method string, args, reply any) *rpc {
 
 // matchFields sets the kind of an RPC, and looks for its parameters.
 func (l *lab) matchFields(r *rpc, kind *rpcKind) {
-	r.kind, r.fields, r.problems = kind, map[string]messageField{}, map[string]string{}
+	r.kind = kind
 	r.isOnlyPreVote = kind == requestVote && strings.Contains(normalize(r.method), "pre")
-	for _, p := range r.kind.parameters {
-		fields := r.arguments
-		if p.isResult {
-			fields = r.results
-		}
-		switch matches := l.matches(r.kind, p, fields); len(matches) {
-		case 0:
-			r.problems[p.name] = unrecognized
-			if chosen := l.chosen(r.kind.name + "." + p.name); chosen != "" {
-				r.problems[p.name] = fmt.Sprintf("there is no exported field %s of a suitable type", chosen)
-			}
-		case 1:
-			r.fields[p.name] = matches[0]
-		default:
-			r.problems[p.name] = fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name)
-		}
+
+	r.fields = map[string]messageField{}
+	r.problems = map[string]string{}
+	for _, p := range kind.parameters {
+		l.matchParameter(r, p)
 	}
+
 	for _, f := range r.arguments {
-		if name := normalize(f.name); f.kind == reflect.Bool && (name == "pre" || strings.HasSuffix(name, "prevote")) {
+		name := normalize(f.name)
+		if f.kind == reflect.Bool && (name == "pre" || strings.HasSuffix(name, "prevote")) {
 			r.preVote = &f
 		}
+	}
+}
+
+// matchParameter records the only field that fits a parameter, or else the problem.
+func (l *lab) matchParameter(r *rpc, p parameter) {
+	fields := r.arguments
+	if p.isResult {
+		fields = r.results
+	}
+	matches := l.matches(r.kind, p, fields)
+	chosen := l.chosen(r.kind.name + "." + p.name)
+
+	switch {
+	case len(matches) == 1:
+		r.fields[p.name] = matches[0]
+	case len(matches) > 1:
+		r.problems[p.name] = fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name)
+	case chosen != "":
+		r.problems[p.name] = fmt.Sprintf("there is no exported field %s of a suitable type", chosen)
+	default:
+		r.problems[p.name] = unrecognized
 	}
 }
 
@@ -149,12 +167,14 @@ func (l *lab) kindOf(method string, arguments []messageField) *rpcKind {
 			unnamed = append(unnamed, kind)
 		}
 	}
+
 	name := strings.TrimSuffix(strings.TrimSuffix(normalize(method), "handler"), "rpc")
 	for _, kind := range unnamed {
 		if hasEnding(name, kind.methods) {
 			return kind
 		}
 	}
+
 	for _, kind := range unnamed {
 		if len(l.matches(kind, kind.parameters[0], arguments)) > 0 {
 			return kind
@@ -167,6 +187,7 @@ func (l *lab) kindOf(method string, arguments []messageField) *rpcKind {
 func (l *lab) matches(kind *rpcKind, p parameter, fields []messageField) []messageField {
 	chosen, accepted, hasValue := strings.Cut(l.chosen(kind.name+"."+p.name), ":")
 	endings := strings.Fields(p.endings)
+
 	var exact, similar []messageField
 	for _, f := range fields {
 		if hasValue && p.isOutcome() {
@@ -174,6 +195,7 @@ func (l *lab) matches(kind *rpcKind, p parameter, fields []messageField) []messa
 		} else if !p.allows(f.kind) {
 			continue
 		}
+
 		switch name := normalize(f.name); {
 		case chosen != "":
 			if f.name == chosen {
@@ -187,6 +209,7 @@ func (l *lab) matches(kind *rpcKind, p parameter, fields []messageField) []messa
 			similar = append(similar, f)
 		}
 	}
+
 	if len(exact) > 0 {
 		return exact
 	}
@@ -233,13 +256,18 @@ func messageFields(t reflect.Type, path string) (all []messageField) {
 	if t == nil || t == reflect.TypeFor[[]byte]() || strings.Count(path, ".") >= maxDepth {
 		return nil
 	}
+
 	if t.Kind() != reflect.Struct {
+		kind := t.Kind()
 		return []messageField{{
-			name: path, kind: t.Kind(), accepted: "true",
-			isCode:      t.Kind() == reflect.Bool || t.Kind() == reflect.String || isInteger(t.Kind()) && t.PkgPath() != "",
-			hasCommands: t.Kind() == reflect.Slice && (t.Elem().Kind() == reflect.Interface || commandPath(t.Elem()) != nil),
+			name:        path,
+			kind:        kind,
+			accepted:    "true",
+			isCode:      kind == reflect.Bool || kind == reflect.String || isInteger(kind) && t.PkgPath() != "",
+			hasCommands: kind == reflect.Slice && (t.Elem().Kind() == reflect.Interface || commandPath(t.Elem()) != nil),
 		}}
 	}
+
 	for i := range t.NumField() {
 		if f := t.Field(i); f.IsExported() {
 			all = append(all, messageFields(f.Type, strings.TrimPrefix(path+"."+f.Name, "."))...)
@@ -259,18 +287,21 @@ func (r *rpc) describe(hasLog bool) (text string) {
 		return uncheckedRPC + fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
 			"If it is RequestVote, AppendEntries or InstallSnapshot, say so, as in --field AppendEntries=%[1]s.\n", r.method)
 	}
+
 	for _, p := range r.kind.parameters {
 		problem := r.problems[p.name]
 		isUseful := hasLog || p == requestTerm || p.name == "voteGranted"
 		if problem == "" || r.isOnlyPreVote || !isUseful {
 			continue
 		}
+
 		loss := notShown
 		if p.loss != "" {
 			loss = p.loss
 			text += uncheckedRPC
 		}
-		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME", p.name, r.method, loss, problem, r.kind.name, p.name)
+		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME",
+			p.name, r.method, loss, problem, r.kind.name, p.name)
 		if p.isOutcome() {
 			text += ", or NAME:VALUE for a code that means yes"
 		}

@@ -17,6 +17,14 @@ import (
 	"time"
 )
 
+// The positions of parameters in Make(peers, me, persister, applyCh).
+const (
+	peersParameter     = 0
+	persisterParameter = 2
+	applyChParameter   = 3
+)
+
+// persister has the methods that the Persister of every year has.
 type persister interface {
 	ReadRaftState() []byte
 	ReadSnapshot() []byte
@@ -28,6 +36,7 @@ type record struct{ State, Snapshot []byte }
 // position identifies a log entry.
 type position struct{ index, term uint64 }
 
+// server is one instance of the solution, together with its service. It implements sim.Server.
 type server struct {
 	lab  *lab
 	node *sim.Node
@@ -66,59 +75,89 @@ type claim struct {
 }
 
 func newServer(l *lab, node *sim.Node, setup *raftworks.Setup) *server {
-	s := &server{lab: l, node: node, made: make(chan struct{}), compactAt: make(chan position, 1), snapshotTerms: map[uint64]uint64{}}
+	s := &server{
+		lab:           l,
+		node:          node,
+		made:          make(chan struct{}),
+		compactAt:     make(chan position, 1),
+		snapshotTerms: map[uint64]uint64{},
+	}
+
+	// Each record has the whole contents of the Persister, so only the last one counts.
 	if len(setup.Disk) > 0 {
 		check(json.Unmarshal(setup.Disk[len(setup.Disk)-1], &s.saved))
 	}
-	s.persister = reflect.New(reflect.TypeOf(l.Make).In(2).Elem()).Interface().(persister)
-	node.Atomically(func() {
-		state, snapshot := bytes.Clone(s.saved.State), bytes.Clone(s.saved.Snapshot)
-		switch p := s.persister.(type) {
-		case interface{ Save([]byte, []byte) }:
-			p.Save(state, snapshot)
-		case interface{ SaveStateAndSnapshot([]byte, []byte) }:
-			p.SaveStateAndSnapshot(state, snapshot)
-		default:
-			sim.Fatal("Persister has neither Save nor SaveStateAndSnapshot")
-		}
-	})
+	s.persister = reflect.New(reflect.TypeOf(l.Make).In(persisterParameter).Elem()).Interface().(persister)
+	node.Atomically(s.fillPersister)
+
 	s.restore(s.learnSnapshot(s.saved.Snapshot).index)
 	return s
 }
 
+// fillPersister passes the saved record to the Persister, whose method for that depends on the year.
+func (s *server) fillPersister() {
+	state, snapshot := bytes.Clone(s.saved.State), bytes.Clone(s.saved.Snapshot)
+	switch p := s.persister.(type) {
+	case interface{ Save([]byte, []byte) }:
+		p.Save(state, snapshot)
+	case interface{ SaveStateAndSnapshot([]byte, []byte) }:
+		p.SaveStateAndSnapshot(state, snapshot)
+	default:
+		sim.Fatal("Persister has neither Save nor SaveStateAndSnapshot")
+	}
+}
+
 // Start implements sim.Server.
 func (s *server) Start() {
-	setup, makeRaft := &s.node.Setup, reflect.ValueOf(s.lab.Make)
-	peers := reflect.MakeSlice(makeRaft.Type().In(0), 0, len(setup.Voters))
-	for _, id := range setup.Voters {
-		end := reflect.New(peers.Type().Elem().Elem())
-		end.Elem().FieldByName("RaftworksCall").Set(reflect.ValueOf(func(method string, args, reply any) bool {
-			sim.Point(1)
-			return s.call(id, method, args, reply)
-		}))
-		peers = reflect.Append(peers, end)
-	}
-	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
-	s.applyCh = applyCh
-	go s.runService(applyCh)
-	me := reflect.ValueOf(slices.Index(setup.Voters, setup.ID))
-	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), applyCh})[0].Interface()
+	makeRaft := reflect.ValueOf(s.lab.Make)
+	peers := s.newPeers(makeRaft.Type().In(peersParameter))
+	me := reflect.ValueOf(slices.Index(s.node.Setup.Voters, s.node.Setup.ID))
+
+	// The service starts first, because Make itself may send on applyCh.
+	messageType := makeRaft.Type().In(applyChParameter).Elem()
+	s.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, messageType), 0)
+	go s.runService()
+
+	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), s.applyCh})[0].Interface()
 	bind(&s.getState, s.raft, "GetState")
 	bind(&s.start, s.raft, "Start")
 	close(s.made)
 }
 
+// newPeers returns a []*labrpc.ClientEnd that calls the voters. src/lab.rs adds the field RaftworksCall.
+func (s *server) newPeers(sliceType reflect.Type) reflect.Value {
+	voters := s.node.Setup.Voters
+	peers := reflect.MakeSlice(sliceType, 0, len(voters))
+	for _, id := range voters {
+		onCall := func(method string, args, reply any) bool {
+			// The scheduling point is in the solution, one frame above ClientEnd.Call.
+			sim.Point(1)
+			return s.call(id, method, args, reply)
+		}
+
+		end := reflect.New(sliceType.Elem().Elem())
+		end.Elem().FieldByName("RaftworksCall").Set(reflect.ValueOf(onCall))
+		peers = reflect.Append(peers, end)
+	}
+	return peers
+}
+
 // bind sets target to the method of raft that has its type: the one with the lab's name, or the only one.
 func bind[Method any](target *Method, raft any, name string) {
-	value, count := reflect.ValueOf(raft), 0
+	value := reflect.ValueOf(raft)
+	count := 0
 	for i := range value.NumMethod() {
-		if method, ok := value.Method(i).Interface().(Method); ok {
-			if *target = method; value.Type().Method(i).Name == name {
-				return
-			}
-			count++
+		method, ok := value.Method(i).Interface().(Method)
+		if !ok {
+			continue
 		}
+		*target = method
+		if value.Type().Method(i).Name == name {
+			return
+		}
+		count++
 	}
+
 	if count != 1 {
 		sim.Fatal("Raft has no method %s of the type %T", name, *target)
 	}
@@ -126,16 +165,24 @@ func bind[Method any](target *Method, raft any, name string) {
 
 // call replaces ClientEnd.Call. Like that, it always returns, and may take long to report a loss.
 func (s *server) call(to uint64, method string, args, reply any) bool {
-	request := sim.Message{Method: method[strings.LastIndex(method, ".")+1:], Body: encode(args)}
-	request.Name = request.Method
-	request.Info = s.lab.describeMessage(request.Method, args, reply, false)
+	name := method[strings.LastIndex(method, ".")+1:]
+	request := sim.Message{Method: name, Name: name, Body: encode(args)}
+	request.Info = s.lab.describeMessage(call{method: name, args: args, reply: reply})
 	s.sync()
-	longest := int64(s.node.Setup.ElectionTimeoutMaxUs) * (1 + s.node.Setup.ClusterSeed/3%3)
-	response, ok := s.node.Call(to, request, time.Duration(longest/2+rand.Int63n(longest/2+1))*time.Microsecond)
+
+	response, ok := s.node.Call(to, request, s.callTimeout())
 	if ok {
 		decode(response.Body, reply)
 	}
 	return ok
+}
+
+// callTimeout draws the time after which a call reports a loss. Depending on the run, that is up to one,
+// two or three election timeouts.
+func (s *server) callTimeout() time.Duration {
+	setup := &s.node.Setup
+	longestUs := int64(setup.ElectionTimeoutMaxUs) * (1 + setup.ClusterSeed/3%3)
+	return time.Duration(longestUs/2+rand.Int63n(longestUs/2+1)) * time.Microsecond
 }
 
 // Serve implements sim.Server.
@@ -145,15 +192,19 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
 		panic(fmt.Sprintf("an RPC names %s, which is not a method of Raft with arguments and a reply", request.Method))
 	}
-	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+
+	args := reflect.New(method.Type().In(0))
 	decode(request.Body, args.Interface())
 	// gob copies bytes unchanged, so this finds a snapshot wherever the arguments keep it.
 	s.learnSnapshot(request.Body)
+
 	// The handler may change its arguments.
 	original := shallowCopy(args.Elem().Interface())
+	reply := reflect.New(method.Type().In(1).Elem())
 	method.Call([]reflect.Value{args.Elem(), reply})
+
 	response := sim.Message{Name: request.Method + " reply", Body: encode(reply.Interface())}
-	response.Info = s.lab.describeMessage(request.Method, original, reply.Interface(), true)
+	response.Info = s.lab.describeMessage(call{method: request.Method, args: original, reply: reply.Interface(), isReply: true})
 	s.sync()
 	return response, true
 }
@@ -167,20 +218,21 @@ func (s *server) persisted() (current record) {
 	return current
 }
 
-// save writes that to the disk.
+// save writes the contents of the Persister to the disk, if they have changed.
 func (s *server) save() {
 	current := s.persisted()
 	if bytes.Equal(current.State, s.saved.State) && bytes.Equal(current.Snapshot, s.saved.Snapshot) {
 		return
 	}
+
 	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot)}
 	if s.lab.parts.persistence {
 		s.node.Write(s.saved)
 	}
 }
 
-// sync waits until that is durable. The lab's Persister has no latency, so nothing may leave the server
-// before.
+// sync waits until the contents of the Persister are durable. The lab's Persister has no latency, so no
+// message may leave the server before then.
 func (s *server) sync() {
 	s.save()
 	s.node.Sync()
@@ -201,6 +253,7 @@ func (s *server) Handle(in *raftworks.Input) {
 	}
 }
 
+// compact asks the service for a snapshot up to index, unless an earlier request is still waiting.
 func (s *server) compact(index uint64) {
 	entry, isKnown := s.state.entry(index)
 	if (isKnown || s.lab.layout.log == nil) && len(s.compactAt) == 0 {
@@ -209,14 +262,19 @@ func (s *server) compact(index uint64) {
 }
 
 // runService reads applyCh and takes snapshots in one goroutine, as the lab's tester does.
-func (s *server) runService(applyCh reflect.Value) {
-	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: applyCh}, {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.compactAt)}}
+func (s *server) runService() {
+	const applyCase, compactCase = 0, 1
+	cases := []reflect.SelectCase{
+		applyCase:   {Dir: reflect.SelectRecv, Chan: s.applyCh},
+		compactCase: {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.compactAt)},
+	}
+
 	for {
 		chosen, value, isOpen, sender := sim.Select(cases)
 		switch {
 		case !isOpen:
 			return
-		case chosen == 1:
+		case chosen == compactCase:
 			s.takeSnapshot(value.Interface().(position))
 		case isSnapshot(value):
 			s.installSnapshot(value, sender)
@@ -227,14 +285,20 @@ func (s *server) runService(applyCh reflect.Value) {
 }
 
 func (s *server) takeSnapshot(last position) {
-	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.compacted < last.index && last.index <= s.applied {
-		s.compacted, s.snapshotTerms[last.index] = last.index, last.term
-		data := binary.BigEndian.AppendUint64([]byte(snapshotMagic), last.index)
-		raft.Snapshot(int(last.index), binary.BigEndian.AppendUint64(data, last.term))
+	raft, ok := s.raft.(interface{ Snapshot(int, []byte) })
+	if !ok || last.index <= s.compacted || last.index > s.applied {
+		return
 	}
+	s.compacted = last.index
+	s.snapshotTerms[last.index] = last.term
+
+	data := []byte(snapshotMagic)
+	data = binary.BigEndian.AppendUint64(data, last.index)
+	data = binary.BigEndian.AppendUint64(data, last.term)
+	raft.Snapshot(int(last.index), data)
 }
 
-// snapshotMagic begins each snapshot. Its last index and term follow.
+// snapshotMagic begins each snapshot. Its last index and term follow, in 8 bytes each.
 const snapshotMagic = "raftworks snapshot"
 
 // learnSnapshot returns the position of a snapshot, or zero if data is none.
@@ -244,6 +308,7 @@ func (s *server) learnSnapshot(data []byte) position {
 	if !ok || len(numbers) < 16 {
 		return position{}
 	}
+
 	last := position{binary.BigEndian.Uint64(numbers), binary.BigEndian.Uint64(numbers[8:])}
 	s.snapshotTerms[last.index] = last.term
 	return last
@@ -256,21 +321,29 @@ func (s *server) knowsTermAt(base uint64) bool {
 }
 
 func (s *server) installSnapshot(message reflect.Value, sender sim.Sender) {
-	index, data := message.FieldByName("SnapshotIndex").Int(), message.FieldByName("Snapshot").Bytes()
+	index := message.FieldByName("SnapshotIndex").Int()
+	data := message.FieldByName("Snapshot").Bytes()
+
 	<-s.made
 	raft, ok := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
-	if ok && s.lab.CallsCondInstall && !raft.CondInstallSnapshot(int(message.FieldByName("SnapshotTerm").Int()), int(index), data) {
-		return
+	if ok && s.lab.CallsCondInstall {
+		term := message.FieldByName("SnapshotTerm").Int()
+		if !raft.CondInstallSnapshot(int(term), int(index), data) {
+			return
+		}
 	}
+
 	if actual := s.learnSnapshot(data).index; int64(actual) != index {
-		s.node.Fail(fmt.Sprintf("the reader of applyCh got a snapshot with SnapshotIndex %d, but its data ends at index %d", index, actual), sender, nil)
+		text := fmt.Sprintf("the reader of applyCh got a snapshot with SnapshotIndex %d, but its data ends at index %d", index, actual)
+		s.node.Fail(text, sender, nil)
 	}
-	s.remember(applyMessage{true, index, sender})
+	s.remember(applyMessage{isSnapshot: true, index: index, sender: sender})
 	s.restore(uint64(index))
 }
 
 func (s *server) restore(index uint64) {
-	if s.applied, s.compacted = index, index; index > s.highest {
+	s.applied, s.compacted = index, index
+	if index > s.highest {
 		s.highest = index
 		s.node.Outputs.Restore(index)
 	}
@@ -281,12 +354,15 @@ func (s *server) apply(index int64, command any, sender sim.Sender) {
 	if index <= int64(s.applied) && (index == 0 || s.lab.AllowsRepeats || !s.lab.parts.snapshots) {
 		return
 	}
-	received := applyMessage{false, index, sender}
+
+	received := applyMessage{index: index, sender: sender}
 	if index != int64(s.applied)+1 {
 		s.failOrder(received)
 	}
 	s.remember(received)
-	if s.applied++; s.applied > s.highest {
+
+	s.applied++
+	if s.applied > s.highest {
 		s.highest = s.applied
 		value, _ := command.(int)
 		number := commandNumber(int64(value))
@@ -306,6 +382,7 @@ func (s *server) Report() (raftworks.Status, []raftworks.Entry) {
 	if s.raft == nil {
 		return raftworks.Status{CommitIndex: s.highest, LastIndex: s.highest}, nil
 	}
+
 	s.observeRole()
 	s.save()
 	s.lab.layout.read(s)
@@ -321,6 +398,7 @@ func (s *server) observeRole() {
 	var term int
 	var isLeader bool
 	s.state.isCurrent = false
+
 	if !s.isObserving {
 		s.isObserving = true
 		s.state.isCurrent = s.node.Observe(func() {
@@ -332,6 +410,7 @@ func (s *server) observeRole() {
 			}
 		})
 	}
+
 	if s.state.isCurrent {
 		s.state.setRole(uint64(max(term, 0)), isLeader)
 	}
@@ -343,6 +422,7 @@ func (s *server) checkClaims() {
 	if !s.state.isCurrent {
 		return
 	}
+
 	for _, claim := range s.claims {
 		entry, isKnown := s.state.entry(claim.index)
 		// An entry from Start may have been replaced already.

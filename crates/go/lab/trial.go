@@ -12,6 +12,8 @@ import (
 
 const (
 	latencyUs = 1_000
+	// minTimeoutUs is the shortest wait that counts as an election timeout, and not as a campaign at startup.
+	minTimeoutUs = 20 * latencyUs
 	// maxTimeoutUs is the longest election timeout that is measured.
 	maxTimeoutUs = 10_000_000
 	// The timeouts of timeoutSamples servers are measured: the first, and laterTimeouts more.
@@ -24,6 +26,7 @@ const (
 	maxSteps = 50_000
 )
 
+// trial is a small cluster on a reliable network, with its own virtual clock.
 type trial struct {
 	lab     *lab
 	config  sim.Config
@@ -42,6 +45,7 @@ type trial struct {
 	evidence
 }
 
+// member is a server of the trial. It outlives a restart.
 type member struct {
 	id       uint64
 	node     *sim.Node
@@ -54,6 +58,7 @@ type member struct {
 	sampledApplied uint64
 }
 
+// delivery is an input that is due at a time.
 type delivery struct {
 	atUs  uint64
 	to    *member
@@ -76,6 +81,7 @@ func runTrial(l *lab) *trial {
 	l.timeouts = timeouts{ElectionMaxUs: 1_000_000}
 	first, later := measureTimeouts(l)
 	l.setTimeouts(slices.Concat(first, later))
+
 	t := newTrial(l, trialServers)
 	t.members = []*member{{id: 1}, {id: 2}, {id: 3}}
 	for i, m := range t.members {
@@ -88,7 +94,7 @@ func runTrial(l *lab) *trial {
 
 	// Servers that always campaign within a heartbeat of their start have not waited for a timeout.
 	own := &l.timeouts
-	if len(later) > 0 && slices.Max(first) <= max(own.HeartbeatUs, 20*latencyUs) {
+	if len(later) > 0 && slices.Max(first) <= max(own.HeartbeatUs, minTimeoutUs) {
 		l.setTimeouts(later)
 	}
 
@@ -109,8 +115,10 @@ func newTrial(l *lab, servers uint64) *trial {
 
 // startAlone starts an isolated server, in the smallest of the lab's clusters that has its ID.
 func startAlone(l *lab, m *member, seed int64) *trial {
-	t := newTrial(l, max(m.id|1, trialServers))
-	t.members, t.isolated = []*member{m}, m.id
+	oddSize := m.id | 1
+	t := newTrial(l, max(oddSize, trialServers))
+	t.members = []*member{m}
+	t.isolated = m.id
 	t.start(m, seed)
 	return t
 }
@@ -121,24 +129,29 @@ func measureTimeouts(l *lab) (first, later []uint64) {
 	for seed := range int64(timeoutSamples) {
 		m := &member{id: uint64(seed%maxServers) + 1}
 		if times := startAlone(l, m, 7919*seed).awaitTimeouts(m); len(times) > 0 {
-			first, later = append(first, times[0]), append(later, times[1:]...)
+			first = append(first, times[0])
+			later = append(later, times[1:]...)
 		}
 		m.node.Drop()
 	}
 	return first, later
 }
 
+// setTimeouts sets the range of election timeouts from the measured times, or guesses it if there are none.
 func (l *lab) setTimeouts(times []uint64) {
-	if l.measuredUs = times; len(times) == 0 {
+	l.measuredUs = times
+	if len(times) == 0 {
 		times = []uint64{300_000, 600_000}
 	}
-	l.timeouts.ElectionMinUs, l.timeouts.ElectionMaxUs = slices.Min(times), max(slices.Max(times), 20*latencyUs)
+	l.timeouts.ElectionMinUs = slices.Min(times)
+	l.timeouts.ElectionMaxUs = max(slices.Max(times), minTimeoutUs)
 }
 
 // awaitTimeouts returns the first few timeouts of an isolated server. The first may differ from the rest.
 func (t *trial) awaitTimeouts(m *member) []uint64 {
-	// A follower with a bug may send heartbeats before that.
-	initialTerm, earlier := m.server.state.Term, len(t.lab.calls)
+	// A follower with a bug may send heartbeats before it campaigns.
+	initialTerm := m.server.state.Term
+	earlier := len(t.lab.calls)
 	hasCampaigned := func() bool {
 		recent := t.lab.calls[earlier:]
 		isHeartbeat := len(recent) > 0 && t.lab.rpcs[recent[len(recent)-1].method].kind == appendEntries
@@ -151,11 +164,12 @@ func (t *trial) awaitTimeouts(m *member) []uint64 {
 
 	// With pre-votes, the term never grows. Wait long only if the server has campaigned at once.
 	limitUs := uint64(maxTimeoutUs)
-	if t.nowUs >= 20*latencyUs {
+	if t.nowUs >= minTimeoutUs {
 		limitUs = min(limitUs, 5*t.nowUs)
 	}
 	for range laterTimeouts {
-		startUs, term := t.nowUs, m.server.state.Term
+		startUs := t.nowUs
+		term := m.server.state.Term
 		if !t.runUntil(limitUs, func() bool { return m.server.state.Term > term }) {
 			break
 		}
@@ -164,19 +178,14 @@ func (t *trial) awaitTimeouts(m *member) []uint64 {
 	return times
 }
 
+// run takes the cluster through each part of the lab.
 func (t *trial) run() {
 	first := t.awaitLeader()
 	t.parts.persistence = slices.ContainsFunc(t.members, func(m *member) bool { return len(m.server.saved.State) > 0 })
 	if first == nil {
 		return
 	}
-	first.requestTimes = nil
-	t.runUntil(2*t.lab.timeouts.ElectionMaxUs, func() bool { return len(first.requestTimes) >= 5 })
-	var gaps []uint64
-	for i := 1; i < len(first.requestTimes); i++ {
-		gaps = append(gaps, first.requestTimes[i]-first.requestTimes[i-1])
-	}
-	t.lab.timeouts.HeartbeatUs = slices.Max(append(gaps, 0))
+	t.lab.timeouts.HeartbeatUs = t.measureHeartbeat(first)
 	t.replicate(2)
 
 	// The first leader misses an election, some commands and a snapshot.
@@ -184,16 +193,34 @@ func (t *trial) run() {
 	t.replicate(3)
 	t.compact()
 	t.replicate(1)
+
 	t.isolated = 0
 	t.replicate(2)
 	t.compact()
 	t.replicate(1)
+
 	if t.parts.persistence && t.lab.parts.persistence && !t.hasFailed {
-		first.node.Drop()
-		t.pending = slices.DeleteFunc(t.pending, func(d delivery) bool { return d.to == first })
-		t.start(first, 3)
+		t.restart(first)
 		t.replicate(1)
 	}
+}
+
+// measureHeartbeat returns the longest gap between an idle leader's next few requests to one peer, or 0.
+func (t *trial) measureHeartbeat(leader *member) (longestUs uint64) {
+	leader.requestTimes = nil
+	t.runUntil(2*t.lab.timeouts.ElectionMaxUs, func() bool { return len(leader.requestTimes) >= 5 })
+
+	for i := 1; i < len(leader.requestTimes); i++ {
+		longestUs = max(longestUs, leader.requestTimes[i]-leader.requestTimes[i-1])
+	}
+	return longestUs
+}
+
+// restart crashes a server, and starts it from its disk with a seed that no member has had.
+func (t *trial) restart(m *member) {
+	m.node.Drop()
+	t.pending = slices.DeleteFunc(t.pending, func(d delivery) bool { return d.to == m })
+	t.start(m, trialServers)
 }
 
 // awaitLeader returns the leader whose term all connected servers have, or nil.
@@ -201,7 +228,8 @@ func (t *trial) awaitLeader() (leader *member) {
 	t.runUntil(20*t.lab.timeouts.ElectionMaxUs, func() bool {
 		for _, m := range t.members {
 			state := &m.server.state
-			if m.id != t.isolated && state.Role == "leader" && t.all(func(s *server) bool { return s.state.Term == state.Term }) {
+			hasSameTerm := func(s *server) bool { return s.state.Term == state.Term }
+			if m.id != t.isolated && state.Role == "leader" && t.all(hasSameTerm) {
 				leader = m
 			}
 		}
@@ -210,6 +238,7 @@ func (t *trial) awaitLeader() (leader *member) {
 	return leader
 }
 
+// all returns whether a condition holds on every connected server.
 func (t *trial) all(holds func(*server) bool) bool {
 	return !slices.ContainsFunc(t.members, func(m *member) bool { return m.id != t.isolated && !holds(m.server) })
 }
@@ -220,12 +249,15 @@ func (t *trial) replicate(count int) {
 	if leader == nil || !t.lab.parts.replication {
 		return
 	}
+
 	for range count {
 		t.commands++
 		t.step(leader, raftworks.Input{Type: "propose", Command: t.commands})
 		t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return leader.server.state.isCurrent })
 	}
-	if t.parts.replication = len(t.claims) > 0 || t.hasFailed; len(t.claims) > 0 {
+
+	t.parts.replication = len(t.claims) > 0 || t.hasFailed
+	if len(t.claims) > 0 {
 		t.runUntil(10*t.lab.timeouts.ElectionMaxUs, func() bool {
 			return t.all(func(s *server) bool { return s.applied >= t.lastClaimed })
 		})
@@ -238,6 +270,7 @@ func (t *trial) compact() {
 	if !t.lab.parts.snapshots || !t.parts.replication || t.hasFailed {
 		return
 	}
+
 	for _, m := range t.members {
 		if s := m.server; m.id != t.isolated && s.applied > 1 {
 			t.lastSnapshot = max(t.lastSnapshot, s.applied-1)
@@ -245,8 +278,10 @@ func (t *trial) compact() {
 			t.step(m, raftworks.Input{Type: "timer"})
 		}
 	}
+
 	hasSnapshot := func(s *server) bool { return len(s.saved.Snapshot) > 0 }
 	t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return t.all(hasSnapshot) })
+
 	// One snapshot shows that the part is attempted. A server that lacks one may have a bug.
 	for _, m := range t.members {
 		t.parts.snapshots = t.parts.snapshots || hasSnapshot(m.server) || t.hasFailed
@@ -259,29 +294,29 @@ func (t *trial) start(m *member, seed int64) {
 		m.server = newServer(t.lab, node, setup)
 		return m.server
 	}
-	m.node, m.wakeAtUs = sim.NewNode(&config), 0
+	m.node = sim.NewNode(&config)
+	m.wakeAtUs = 0
+
 	t.step(m, raftworks.Input{Type: "start", Setup: raftworks.Setup{
-		ID: m.id, Voters: t.voters, Disk: m.disk, Incarnation: uint64(min(len(m.disk), 1)),
-		Seed: 104729 * (seed + 1), ElectionTimeoutMaxUs: t.lab.timeouts.ElectionMaxUs,
+		ID:                   m.id,
+		Voters:               t.voters,
+		Disk:                 m.disk,
+		Incarnation:          uint64(min(len(m.disk), 1)),
+		Seed:                 104729 * (seed + 1),
+		ElectionTimeoutMaxUs: t.lab.timeouts.ElectionMaxUs,
 	}})
 }
 
 // runUntil runs the cluster until isDone, and returns whether that happened in time.
 func (t *trial) runUntil(limitUs uint64, isDone func() bool) bool {
-	for end := t.nowUs + limitUs; !t.hasFailed && t.steps < maxSteps; {
+	endUs := t.nowUs + limitUs
+	for !t.hasFailed && t.steps < maxSteps {
 		if isDone() {
 			return true
 		}
-		next := delivery{atUs: end + 1}
-		for _, m := range t.members {
-			if m.wakeAtUs != 0 && m.wakeAtUs < next.atUs {
-				next = delivery{m.wakeAtUs, m, raftworks.Input{Type: "timer"}}
-			}
-		}
-		if len(t.pending) > 0 && t.pending[0].atUs <= min(next.atUs, end) {
-			next, t.pending = t.pending[0], t.pending[1:]
-		}
-		if next.to == nil {
+
+		next, ok := t.takeNext(endUs)
+		if !ok {
 			break
 		}
 		t.nowUs = max(t.nowUs, next.atUs)
@@ -290,29 +325,52 @@ func (t *trial) runUntil(limitUs uint64, isDone func() bool) bool {
 	return false
 }
 
+// takeNext returns the earliest timer or pending input, unless that comes after endUs.
+func (t *trial) takeNext(endUs uint64) (next delivery, ok bool) {
+	next.atUs = endUs + 1
+	for _, m := range t.members {
+		if m.wakeAtUs != 0 && m.wakeAtUs < next.atUs {
+			next = delivery{m.wakeAtUs, m, raftworks.Input{Type: "timer"}}
+		}
+	}
+
+	// All pending inputs have the same latency, so the first is the earliest.
+	if len(t.pending) > 0 && t.pending[0].atUs <= min(next.atUs, endUs) {
+		next, t.pending = t.pending[0], t.pending[1:]
+	}
+	return next, next.to != nil
+}
+
+// step passes an input to a server, and performs its outputs.
 func (t *trial) step(m *member, in raftworks.Input) {
 	if t.hasFailed && in.Type != "start" {
 		return
 	}
-	if in.NowUs = t.nowUs; in.Type == "timer" {
+
+	in.NowUs = t.nowUs
+	if in.Type == "timer" {
 		m.wakeAtUs = 0
 	}
 	var reply raftworks.Reply
 	m.node.Step(&in, &reply)
-	if t.steps++; reply.Error != "" || m.server.raft == nil {
+	t.steps++
+	if reply.Error != "" || m.server.raft == nil {
 		t.hasFailed = true
 		return
 	}
+
 	var sent []*call
 	for _, encoded := range reply.Outputs {
 		var out output
 		check(json.Unmarshal(encoded, &out))
-		if t.perform(m, &out); out.Type == "send" {
+		t.perform(m, &out)
+		if out.Type == "send" {
 			c := t.lab.calls[out.Info.Call]
 			c.sender, c.to, c.state = m, out.To, m.server.state
 			sent = append(sent, c)
 		}
 	}
+
 	if len(t.members) > 1 {
 		t.record(m, sent)
 	}
@@ -327,7 +385,8 @@ func (t *trial) perform(m *member, out *output) {
 	case "flush":
 		t.pending = append(t.pending, delivery{t.nowUs + latencyUs, m, raftworks.Input{Type: "flushed", Token: out.Token}})
 	case "send":
-		if !t.lab.calls[out.Info.Call].isReply && out.To == m.id%3+1 {
+		// Only the requests to one peer are noted, so that a broadcast counts once.
+		if !t.lab.calls[out.Info.Call].isReply && out.To == m.id%trialServers+1 {
 			m.requestTimes = append(m.requestTimes, t.nowUs)
 			t.noteRequest(m)
 		}

@@ -12,20 +12,25 @@ import (
 func (t *trial) findVote(l *layout) {
 	words := []string{"votedfor", "votefor", "votedto", "vote"}
 	familiar := t.candidates("vote", words...)
+
 	var matches []*field
 	for _, i := range t.candidates("vote", append(words, "")...) {
 		f := t.scalars[i]
 		for _, firstPeer := range []int64{0, 1} {
-			switch {
-			case f == l.term || !t.recordsVotes(i, firstPeer):
-			case slices.Contains(familiar, i):
+			if f == l.term || !t.recordsVotes(i, firstPeer) {
+				continue
+			}
+			if slices.Contains(familiar, i) {
 				l.vote, l.firstPeer = f, firstPeer
 				return
-			case t.followsCandidate(f, firstPeer):
-				matches, l.firstPeer = append(matches, f), firstPeer
+			}
+			if t.followsCandidate(f, firstPeer) {
+				matches = append(matches, f)
+				l.firstPeer = firstPeer
 			}
 		}
 	}
+
 	if len(matches) == 1 {
 		l.vote = matches[0]
 		return
@@ -33,20 +38,24 @@ func (t *trial) findVote(l *layout) {
 	if len(matches) > 1 {
 		t.noteProblem("vote", fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name))
 	}
-	l.vote, l.firstPeer = t.findScalar("vote", t.voteDisagreement, words...), 0
+
+	l.vote = t.findScalar("vote", t.voteDisagreement, words...)
+	l.firstPeer = 0
 }
 
 // followsCandidate repeats the request of each candidate and term to a new server, and returns whether f
 // then names the chosen candidate. The trial has only two elections, in which an index or a counter can
 // equal the winners by chance.
 func (t *trial) followsCandidate(f *field, firstPeer int64) bool {
-	asked, granted := map[[2]uint64]bool{}, map[uint64]bool{}
+	asked := map[serverTerm]bool{}
+	granted := map[uint64]bool{}
 	for _, c := range t.lab.calls {
 		r := t.lab.rpcs[c.method]
 		if r.kind != requestVote || c.isReply || r.isPreVote(c.args) || c.sender == nil || c.sender.id > trialServers {
 			continue
 		}
-		election := [2]uint64{c.sender.id, r.argument(c, "term")}
+
+		election := serverTerm{c.sender.id, r.argument(c, "term")}
 		if asked[election] {
 			continue
 		}
@@ -68,15 +77,18 @@ func (t *trial) recordsVotes(i int, firstPeer int64) bool {
 	granted := map[uint64]bool{}
 	for _, s := range t.samples {
 		for _, c := range s.sent {
-			r, candidate := t.lab.rpcs[c.method], s.id
+			r := t.lab.rpcs[c.method]
 			if r.kind != requestVote || r.isPreVote(c.args) || r.argument(c, "term") != s.term {
 				continue
 			}
+
+			candidate := s.id
 			if c.isReply {
 				if !r.fields["voteGranted"].accepts(c.reply) {
 					continue
 				}
-				candidate, granted[c.to] = c.to, true
+				candidate = c.to
+				granted[candidate] = true
 			}
 			if s.scalars[i]-firstPeer != int64(candidate)-1 {
 				return false
@@ -95,11 +107,13 @@ func (t *trial) voteDisagreement(i int) string {
 		if s.term == 0 || vote < 0 || vote >= trialServers {
 			continue
 		}
-		if !t.requesters[[2]uint64{uint64(vote) + 1, s.term}] {
+
+		if !t.requesters[serverTerm{uint64(vote) + 1, s.term}] {
 			return fmt.Sprintf("was %d in term %d, in which peer %d sent no request", vote, s.term, vote)
 		}
 		named[vote] = true
 	}
+
 	if len(named) == 0 || len(named) == 1 && !t.hasFailed {
 		return "never named two different candidates"
 	}

@@ -20,6 +20,7 @@ var RwKeyOrder interface {
 // rwSorted is the dirIdx of an iterator whose group.data points to the slice of its remaining keys.
 const rwSorted = -2
 
+// rwIsCollecting is set while rwSort iterates, so that Next takes the usual order.
 var rwIsCollecting bool
 
 // rwNext advances an iterator over addresses, and returns false for any other.
@@ -30,6 +31,7 @@ func (it *Iter) rwNext() bool {
 		}
 		it.rwSort()
 	}
+
 	remaining := (*[]unsafe.Pointer)(it.group.data)
 	it.key, it.elem = nil, nil
 	// The loop's body may have deleted keys.
@@ -40,6 +42,7 @@ func (it *Iter) rwNext() bool {
 	return true
 }
 
+// rwStartsOnAddresses returns whether the iterator is at the start of a large map whose keys are addresses.
 func (it *Iter) rwStartsOnAddresses() bool {
 	if RwKeyOrder == nil || rwIsCollecting || it.key != nil || it.m == nil || it.m.dirLen == 0 {
 		return false
@@ -48,6 +51,7 @@ func (it *Iter) rwStartsOnAddresses() bool {
 	return kind == abi.Pointer || kind == abi.Chan
 }
 
+// rwSort collects all keys, and stores them in the iterator in the order of RwKeyOrder.
 func (it *Iter) rwSort() {
 	keys := new([]unsafe.Pointer)
 	rwIsCollecting = true
@@ -55,6 +59,8 @@ func (it *Iter) rwSort() {
 		*keys = append(*keys, *(*unsafe.Pointer)(it.key))
 	}
 	rwIsCollecting = false
+
 	RwKeyOrder.Sort(*keys)
-	it.dirIdx, it.group.data = rwSorted, unsafe.Pointer(keys)
+	it.dirIdx = rwSorted
+	it.group.data = unsafe.Pointer(keys)
 }

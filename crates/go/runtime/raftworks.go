@@ -103,12 +103,16 @@ func rwMix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
+// rwNext advances a SplitMix64 generator.
+//
 //go:nosplit
 func rwNext(state *uint64) uint64 {
 	*state += 0x9e3779b97f4a7c15
 	return rwMix(*state)
 }
 
+// rwNodeOf returns the node of a goroutine, or nil.
+//
 //go:nosplit
 func rwNodeOf(gp *g) *RwNode {
 	if gp.bubble == nil {
@@ -121,13 +125,20 @@ func rwNodeOf(gp *g) *RwNode {
 func RwNew(seed uint64, hooks RwHooks) *RwNode {
 	// Most goroutines are short-lived, and would spend much of their time growing their stacks.
 	debug.adaptivestackstart, startingStackSize = 0, 16<<10
-	n := &RwNode{hooks: hooks, seed: rwNext(&seed), schedulerRandom: rwNext(&seed), userRandom: rwNext(&seed)}
+
+	n := &RwNode{
+		hooks:           hooks,
+		seed:            rwNext(&seed),
+		schedulerRandom: rwNext(&seed),
+		userRandom:      rwNext(&seed),
+	}
 	n.bubble.rw = n
 	return n
 }
 
 // Go starts a goroutine in the node. It runs in the next call of Run.
 func (n *RwNode) Go(f func()) {
+	// A new goroutine inherits the bubble of its creator.
 	gp := getg()
 	outer := gp.bubble
 	gp.bubble = &n.bubble
@@ -142,9 +153,14 @@ func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 	b := &n.bubble
 	b.now = max(b.now, now)
 	n.step++
-	rwCurrent, rwChecks, rwIsStuck, rwInStep = n, 0, false, true
+	rwCurrent = n
+	rwChecks = 0
+	rwIsStuck = false
+
+	rwInStep = true
 	for !n.hasFailed && !rwIsStuck {
 		systemstack(func() { b.timers.check(now, b) })
+
 		// A goroutine that a package has started, such as a logger, belongs to no node. One may wait for it.
 		for n.isDone() && !runqempty(getg().m.p.ptr()) && !rwIsStuck {
 			mcall(gosched_m)
@@ -152,17 +168,21 @@ func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 		if n.isDone() {
 			break
 		}
+
+		// The scheduler now calls pick, which resumes this goroutine when the node is done.
 		rwDriver.set(getg())
 		rwScheduling = true
 		gopark(nil, nil, waitReasonSynctestRun, traceBlockSynctest, 0)
 	}
 	rwInStep = false
+
 	if rwIsStuck {
 		return 0, rwStack(rwLatest.ptr())
 	}
 	if n.count > 0 && n.IsSliceOver() {
 		return b.now, nil
 	}
+
 	// Discard the timers that were stopped, so that nobody wakes the node for them.
 	systemstack(func() {
 		b.timers.lock()
@@ -183,6 +203,7 @@ func (n *RwNode) Now() int64 { return n.bubble.now }
 // Advance moves the node's clock. The timers that become due fire in the next call of Run.
 func (n *RwNode) Advance(nanoseconds int64) { n.bubble.now += nanoseconds }
 
+// passTime advances the clock by a random time of up to a microsecond.
 func (n *RwNode) passTime() { n.Advance(int64(1 + rwNext(&n.schedulerRandom)%1000)) }
 
 // rwSpawn prepares a new goroutine, which may reuse the memory of an old one.
@@ -193,6 +214,7 @@ func rwSpawn(gp *g) {
 	}
 }
 
+// put adds a goroutine to the run queue.
 func (n *RwNode) put(gp *g) {
 	gp.schedlink = n.runnable
 	n.runnable.set(gp)
@@ -206,11 +228,14 @@ func (n *RwNode) pick() *g {
 		casgstatus(rwDriver.ptr(), _Gwaiting, _Grunnable)
 		return rwDriver.ptr()
 	}
+
+	// The oldest goroutine is the last in the list.
 	skip := n.count - 1
 	if n.IsNoisy {
 		n.passTime()
 		skip = rwNext(&n.schedulerRandom) % n.count
 	}
+
 	link := &n.runnable
 	for ; skip > 0; skip-- {
 		link = &link.ptr().schedlink
@@ -226,7 +251,8 @@ func (n *RwNode) pick() *g {
 func rwWatch() bool {
 	// A goroutine may wait for any time to print to a pipe.
 	if gp := rwLatest.ptr(); rwInStep && gp != nil && readgstatus(gp) != _Gsyscall {
-		if rwChecks++; rwChecks > rwMaxChecks || RwHeap() > rwMaxHeap {
+		rwChecks++
+		if rwChecks > rwMaxChecks || RwHeap() > rwMaxHeap {
 			rwIsStuck = true
 			preemptone(allp[0])
 		}
@@ -251,24 +277,43 @@ func (n *RwNode) Drop() {
 			if gp.bubble != &n.bubble {
 				return
 			}
-			status, reason := readgstatus(gp), gp.waitreason
-			if status == _Gwaiting && (reason.isMutexWait() || reason == waitReasonSemacquire ||
-				reason == waitReasonSyncWaitGroupWait || reason == waitReasonSynctestWaitGroupWait) {
+			status := readgstatus(gp)
+			if status == _Gwaiting && rwIsSemaphoreWait(gp.waitreason) {
 				return
 			}
+
 			// Its channels may outlive it, and must not point into its stack.
 			for waiting := gp.waiting; waiting != nil; waiting = waiting.waitlink {
 				waiting.elem.set(nil)
 			}
+
 			casgstatus(gp, status, _Gdead)
 			gcController.addScannableStack(pp, -int64(gp.stack.hi-gp.stack.lo))
-			gp._defer, gp._panic, gp.param, gp.timer, gp.bubble, gp.waiting = nil, nil, nil, nil, nil, nil
-			gp.waitreason, gp.activeStackChans, gp.schedlink, gp.labels = waitReasonZero, false, 0, nil
-			gp.parkingOnChan.Store(false)
-			gp.selectDone.Store(0)
+			rwReset(gp)
 			gfput(pp, gp)
 		})
 	})
+}
+
+func rwIsSemaphoreWait(reason waitReason) bool {
+	return reason.isMutexWait() || reason == waitReasonSemacquire ||
+		reason == waitReasonSyncWaitGroupWait || reason == waitReasonSynctestWaitGroupWait
+}
+
+// rwReset clears the fields of a dead goroutine, so that the runtime can reuse it.
+func rwReset(gp *g) {
+	gp._defer = nil
+	gp._panic = nil
+	gp.param = nil
+	gp.timer = nil
+	gp.bubble = nil
+	gp.waiting = nil
+	gp.waitreason = waitReasonZero
+	gp.activeStackChans = false
+	gp.schedlink = 0
+	gp.labels = nil
+	gp.parkingOnChan.Store(false)
+	gp.selectDone.Store(0)
 }
 
 // RwBlocked describes a goroutine that is blocked.
@@ -286,8 +331,9 @@ func (n *RwNode) Blocked() (all []RwBlocked) {
 	forEachGRace(func(gp *g) {
 		if gp.bubble == &n.bubble && readgstatus(gp) == _Gwaiting {
 			waits := gp.waitreason.isMutexWait()
+			// The count includes the lock that it waits for.
 			holds := gp.rw.locks > 1 || gp.rw.locks == 1 && !waits
-			all = append(all, RwBlocked{gp.rw.parkedAt, waits, holds, gp})
+			all = append(all, RwBlocked{Since: gp.rw.parkedAt, WaitsForLock: waits, HoldsLock: holds, g: gp})
 		}
 	})
 	return all
@@ -296,7 +342,7 @@ func (n *RwNode) Blocked() (all []RwBlocked) {
 // Runnable returns the goroutines that the end of a slice has interrupted.
 func (n *RwNode) Runnable() (all []RwBlocked) {
 	for gp := n.runnable.ptr(); gp != nil; gp = gp.schedlink.ptr() {
-		all = append(all, RwBlocked{n.bubble.now, false, gp.rw.locks > 0, gp})
+		all = append(all, RwBlocked{Since: n.bubble.now, HoldsLock: gp.rw.locks > 0, g: gp})
 	}
 	return all
 }
@@ -309,9 +355,11 @@ func rwStack(gp *g) []uintptr {
 	return pcs[:gcallers(gp, 0, pcs)]
 }
 
+// rwPark notes that the current goroutine begins to wait.
 func rwPark() {
 	if gp := getg(); gp.bubble != nil {
-		gp.rw.parkedAt, gp.rw.spins, gp.rw.readings = gp.bubble.now, 0, 0
+		gp.rw.parkedAt = gp.bubble.now
+		gp.rw.spins, gp.rw.readings = 0, 0
 	}
 }
 
@@ -400,6 +448,7 @@ func RwUse(what string) {
 // unbuffered channel. It must be on the heap, or nil.
 func RwRecordSender(pcs []uintptr) { getg().rw.sender = pcs }
 
+// rwHandOver records the stack of the sender, if the receiver has asked for it.
 func rwHandOver(sender, receiver *g) {
 	switch pcs := receiver.rw.sender; {
 	case pcs == nil:
@@ -415,6 +464,8 @@ func RwDropsOutput(name string, bytes int) bool {
 	if !RwInNode() || name != "/dev/stdout" && name != "/dev/stderr" {
 		return false
 	}
+
+	// The budget turns negative with this write, so the warning is printed only once.
 	if 0 <= RwOutputBudget && RwOutputBudget < int64(bytes) {
 		print("raftworks: the server prints too much at once, so the rest of this step's output is dropped\n")
 	}

@@ -31,6 +31,7 @@ type failure struct {
 	isApplyOrder bool
 }
 
+// addresses matches memory addresses, which differ between processes.
 var addresses = regexp.MustCompile(`0x[0-9a-f]{8,}`)
 
 // standardLibrary is the folder of the standard library, which also holds our packages.
@@ -44,7 +45,8 @@ func frames(pcs []uintptr) (own []runtime.Frame) {
 	all := runtime.CallersFrames(pcs)
 	for more := len(pcs) > 0; more; {
 		var frame runtime.Frame
-		if frame, more = all.Next(); !strings.HasPrefix(frame.File, standardLibrary) && frame.Line > 1 {
+		frame, more = all.Next()
+		if !strings.HasPrefix(frame.File, standardLibrary) && frame.Line > 1 {
 			own = append(own, frame)
 		}
 	}
@@ -64,6 +66,7 @@ func callers() []uintptr {
 	return pcs[:runtime.Callers(2, pcs)]
 }
 
+// newFailure adds a position from pcs to the text, preferably one in the implementation.
 func (s *scheduler) newFailure(text string, pcs []uintptr, lines []string) *failure {
 	own := frames(pcs)
 	if len(own) > 0 {
@@ -125,6 +128,7 @@ func exitInterrupted(stack []string) {
 	if runtime.RwStackOverflowed {
 		exit(1, "endless recursion: a goroutine's stack is too deep", stack)
 	}
+
 	text := "no result: virtual time stands still, and the code has reached a limit on real time or memory.\n" +
 		"That may be an endless loop, but does not prove one: a long computation, a loop that polls\n" +
 		"an atomic variable, or an overloaded machine can have the same effect.\n"
@@ -138,14 +142,20 @@ func exitInterrupted(stack []string) {
 func (s *scheduler) Use(what string) {
 	pcs := callers()
 	own := frames(pcs)
-	isTester := s.cpu != nil && (len(own) == 0 || !s.isInImplementation(own[0]) || strings.HasSuffix(own[0].File, "_test.go"))
-	advice := "To log, print to standard output or standard error."
-	switch isFile := strings.HasSuffix(what, "file"); {
-	case isTester && isFile:
+	isServer := len(own) > 0 && s.isInImplementation(own[0]) && !strings.HasSuffix(own[0].File, "_test.go")
+	isTester := s.cpu != nil && !isServer
+	isFile := strings.HasSuffix(what, "file")
+	if isTester && isFile {
 		return
+	}
+
+	var advice string
+	switch {
 	case isTester:
 		advice = "Use `raftworks go fuzz`, which does not need this tester."
-	case !isFile:
+	case isFile:
+		advice = "To log, print to standard output or standard error."
+	default:
 		advice = "Servers can reach each other only through the simulated network."
 	}
 	exit(unsupportedStatus, fmt.Sprintf("the code uses %s, which Raftworks does not simulate. %s", what, advice), stack(pcs))
@@ -168,46 +178,68 @@ type deadlockWatch struct {
 	checks int
 	// blockedObservations counts the checks through which an observation has been blocked.
 	blockedObservations int
+	// isWaitingForDisk excuses the node, because a goroutine may hold a lock while it syncs.
+	isWaitingForDisk bool
 }
 
 // checkDeadlock fails the node if one goroutine has waited for a lock through many checks, and no
 // goroutine that holds a lock has run. Counting checks excuses a node that was paused as a whole.
-func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused bool) {
+func (s *scheduler) checkDeadlock(now int64, interval time.Duration) {
 	watch := &s.deadlock
 	if now < watch.nextCheck {
 		return
 	}
 	watch.nextCheck = now + int64(interval)
-	var waiters, holders []runtime.RwBlocked
-	for _, g := range append(s.node.Blocked(), s.node.Runnable()...) {
-		if g.WaitsForLock && g.Since <= watch.since {
-			waiters = append(waiters, g)
-		}
-		if g.HoldsLock {
-			holders = append(holders, g)
-			isExcused = isExcused || g.Since > watch.since
-		}
-	}
+
+	waiters, holders := s.lockUsers(watch.since)
+	hasHolderRun := slices.ContainsFunc(holders, func(g runtime.RwBlocked) bool { return g.Since > watch.since })
+	isExcused := watch.isWaitingForDisk || hasHolderRun
+
 	// A deadlock on channels involves no lock, but blocks the observation.
 	if s.observers > 0 && len(waiters) == 0 && !isExcused {
-		if watch.blockedObservations++; watch.blockedObservations >= deadlockChecks && s.failure == nil {
+		watch.blockedObservations++
+		if watch.blockedObservations >= deadlockChecks && s.failure == nil {
 			s.failure = &failure{text: "deadlock: the server no longer reports its state", stack: s.blockedStacks()}
 		}
 	}
+
 	if len(waiters) == 0 || isExcused {
 		watch.since, watch.checks = now, 0
 		return
 	}
-	if watch.checks++; watch.checks < deadlockChecks || s.failure != nil {
-		return
+	watch.checks++
+	if watch.checks >= deadlockChecks && s.failure == nil {
+		s.failure = s.lockFailure(waiters, holders)
 	}
+}
+
+// lockUsers returns the goroutines that have waited for a lock since a time, and those that hold one.
+func (s *scheduler) lockUsers(since int64) (waiters, holders []runtime.RwBlocked) {
+	for _, g := range append(s.node.Blocked(), s.node.Runnable()...) {
+		if g.WaitsForLock && g.Since <= since {
+			waiters = append(waiters, g)
+		}
+		if g.HoldsLock {
+			holders = append(holders, g)
+		}
+	}
+	return waiters, holders
+}
+
+// lockFailure describes a deadlock. There must be at least one waiter.
+func (s *scheduler) lockFailure(waiters, holders []runtime.RwBlocked) *failure {
 	sortByTime(holders)
 	sortByTime(waiters)
-	lines := append(stacks("A goroutine that holds a lock is blocked", holders), stacks("A goroutine waits for a lock", waiters)...)
-	if len(holders) == 0 {
+
+	lines := stacks("A goroutine that holds a lock is blocked", holders)
+	lines = append(lines, stacks("A goroutine waits for a lock", waiters)...)
+	suspect := waiters[0]
+	if len(holders) > 0 {
+		suspect = holders[0]
+	} else {
 		lines = append(lines, "No goroutine holds a lock, so one has probably returned without unlocking it.")
 	}
-	s.failure = s.newFailure("deadlock: a lock is never released", append(holders, waiters...)[0].Stack(), lines)
+	return s.newFailure("deadlock: a lock is never released", suspect.Stack(), lines)
 }
 
 // blockedStacks lists the goroutines that have waited longest.
@@ -230,7 +262,8 @@ func stacks(heading string, all []runtime.RwBlocked) (lines []string) {
 		own := stack(g.Stack())
 		if key := fmt.Sprint(own); len(own) > 0 && !seen[key] && len(seen) < maxStacks {
 			seen[key] = true
-			lines = append(append(lines, heading), own...)
+			lines = append(lines, heading)
+			lines = append(lines, own...)
 		}
 	}
 	return lines

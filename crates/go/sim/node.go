@@ -1,5 +1,7 @@
 package sim
 
+// This file connects the goroutines of a server to the inputs and outputs of the protocol.
+
 import (
 	"encoding/json"
 	"raftworks"
@@ -11,8 +13,11 @@ import (
 
 const (
 	// maxStartup is the time for which Start may sleep before the node first reports its status.
-	maxStartup      = 10 * time.Second
+	maxStartup = 10 * time.Second
+	// Timers are no finer than on a real machine, so a loop with a tiny sleep does not flood the simulator.
 	timerResolution = time.Millisecond
+	// maxStallUs keeps the duration of a stall from overflowing in nanoseconds.
+	maxStallUs = 1 << 50
 	// maxOutputBytes is what a step may print. The protocol allows twice as much.
 	maxOutputBytes = 512 << 10
 )
@@ -38,8 +43,8 @@ type Node struct {
 	// calls has a channel for the reply to each pending call, by its number.
 	calls    map[uint64]chan Message
 	lastCall uint64
-	// served has the sender and the number of each call that was received.
-	served map[[2]uint64]bool
+	// served has each call that was received.
+	served map[callID]bool
 
 	// lastWrite and lastFlushed are tokens. flushed is closed and replaced after each flush.
 	lastWrite, lastFlushed uint64
@@ -50,6 +55,9 @@ type Node struct {
 	status  *raftworks.Status
 	entries []raftworks.Entry
 }
+
+// callID identifies a call by its sender and its number.
+type callID struct{ from, call uint64 }
 
 // stallRequest is the latest input "stall".
 type stallRequest struct {
@@ -69,7 +77,7 @@ type envelope struct {
 
 // NewNode returns a node that waits for the input "start". [Serve] calls it.
 func NewNode(config *Config) *Node {
-	return &Node{config: config, calls: map[uint64]chan Message{}, served: map[[2]uint64]bool{}}
+	return &Node{config: config, calls: map[uint64]chan Message{}, served: map[callID]bool{}}
 }
 
 // Call sends a request and waits for the reply. It returns false if none arrives in time.
@@ -82,12 +90,17 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 	if to == n.Setup.ID {
 		return func() (Message, bool) { return n.server.Serve(to, request) }
 	}
+
 	n.lastCall++
-	call, replies, deadline := n.lastCall, make(chan Message, 1), time.Now().Add(timeout)
+	call := n.lastCall
+	replies := make(chan Message, 1)
+	deadline := time.Now().Add(timeout)
 	n.calls[call] = replies
 	n.Outputs.SendNamed(to, request.Name, envelope{Call: call, Message: request}, request.Info)
+
 	return func() (Message, bool) {
 		defer delete(n.calls, call)
+		// After the deadline, a select could choose the timer although the reply has arrived.
 		if len(replies) > 0 {
 			return <-replies, true
 		}
@@ -100,11 +113,13 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 	}
 }
 
+// receive passes a reply to its caller, or serves a request.
 func (n *Node) receive(from uint64, encoded json.RawMessage) {
 	var message envelope
 	if err := json.Unmarshal(encoded, &message); err != nil {
 		panic(err)
 	}
+
 	if message.IsReply {
 		if replies := n.calls[message.Call]; replies != nil {
 			delete(n.calls, message.Call)
@@ -112,15 +127,17 @@ func (n *Node) receive(from uint64, encoded json.RawMessage) {
 		}
 		return
 	}
+
 	// An RPC library delivers a request at most once.
-	key := [2]uint64{from, message.Call}
-	if n.served[key] {
+	id := callID{from, message.Call}
+	if n.served[id] {
 		return
 	}
-	n.served[key] = true
+	n.served[id] = true
+
 	<-n.started
 	if reply, ok := n.server.Serve(from, message.Message); ok {
-		n.Outputs.SendNamed(from, reply.Name, envelope{message.Call, true, reply}, reply.Info)
+		n.Outputs.SendNamed(from, reply.Name, envelope{Call: message.Call, IsReply: true, Message: reply}, reply.Info)
 	}
 }
 
@@ -147,7 +164,8 @@ func (n *Node) Observe(f func()) (hasFinished bool) {
 		n.scheduler.observers++
 		f()
 		n.scheduler.observers--
-		n.scheduler.deadlock.blockedObservations, isDone = 0, true
+		n.scheduler.deadlock.blockedObservations = 0
+		isDone = true
 	})
 	n.Atomically(func() { n.scheduler.run(n.now) })
 	return isDone
@@ -168,36 +186,56 @@ func (n *Node) Step(in *raftworks.Input, out *raftworks.Reply) {
 		out.Stack = n.scheduler.blockedStacks()
 		return
 	}
+
 	collectGarbage()
 	runtime.RwOutputBudget = maxOutputBytes
 	if in.Type == "start" {
 		n.start(in)
 	}
+
 	// Each step takes a nanosecond, which is the time by which a timer fires after its deadline.
 	n.origin++
 	n.now = n.origin + int64(in.NowUs)*1000
 	n.dispatch(in)
 	n.scheduler.run(n.now)
-	electionTimeout := time.Duration(n.Setup.ElectionTimeoutMaxUs) * time.Microsecond
-	n.scheduler.checkDeadlock(n.now, electionTimeout, n.lastFlushed < n.lastWrite)
+
+	n.scheduler.deadlock.isWaitingForDisk = n.lastFlushed < n.lastWrite
+	n.scheduler.checkDeadlock(n.now, n.electionTimeout())
 	if n.scheduler.failure == nil {
 		n.report(out)
 	}
+
+	// Report may have run goroutines through Observe, so the next timer is known only now.
 	next := n.scheduler.run(n.now)
 	if failure := n.scheduler.failure; failure != nil {
 		*out = raftworks.Reply{Seq: out.Seq, Error: failure.text, Stack: failure.stack, ApplyOrder: failure.isApplyOrder}
 		return
 	}
-	if check := n.scheduler.deadlock.nextCheck; next == 0 || next > check+int64(electionTimeout) {
+	n.setTimer(next)
+	out.Outputs, n.Outputs.Outputs = n.Outputs.Outputs, nil
+}
+
+// setTimer asks the simulator to wake the node for its next timer, which is 0 if it has none.
+func (n *Node) setTimer(next int64) {
+	// A deadlocked node may have no timer, but must still be checked.
+	check := n.scheduler.deadlock.nextCheck
+	if next == 0 || next > check+int64(n.electionTimeout()) {
 		next = check
 	}
-	// Timers are no finer than on a real machine, so a loop with a tiny sleep does not flood the simulator.
-	resolution, due := int64(timerResolution), max(next-1, n.now+1)-n.origin
-	if us := uint64((due+resolution-1)/resolution*resolution) / 1000; us != n.wakeAtUs {
+
+	// The next step adds the last nanosecond itself.
+	due := max(next-1, n.now+1) - n.origin
+	resolution := int64(timerResolution)
+	roundedUp := (due + resolution - 1) / resolution * resolution
+	if us := uint64(roundedUp) / 1000; us != n.wakeAtUs {
 		n.wakeAtUs = us
 		n.Outputs.WakeAt(us)
 	}
-	out.Outputs, n.Outputs.Outputs = n.Outputs.Outputs, nil
+}
+
+// electionTimeout returns the longest election timeout.
+func (n *Node) electionTimeout() time.Duration {
+	return time.Duration(n.Setup.ElectionTimeoutMaxUs) * time.Microsecond
 }
 
 // Drop implements raftworks.Dropper.
@@ -207,57 +245,83 @@ func (n *Node) start(in *raftworks.Input) {
 	n.Setup = in.Setup
 	// Clocks differ in their last digits, because many servers seed a generator with the time.
 	n.origin = epoch + in.Seed%int64(time.Millisecond)
+	// A restarted server must not reuse the number of a call, which its peers would take for a duplicate.
 	n.lastCall = in.Incarnation << 32
 	n.scheduler = newScheduler(n.config.Package, uint64(in.Seed), n.stallAt)
 }
 
+// dispatch begins to handle an input. Whatever uses a channel of the node runs in one of its goroutines.
 func (n *Node) dispatch(in *raftworks.Input) {
-	start := n.scheduler.node.Go
+	spawn := n.scheduler.node.Go
 	switch in.Type {
 	case "start":
-		start(func() {
-			n.started, n.flushed, n.stall.ended = make(chan struct{}), make(chan struct{}), make(chan struct{})
-			n.server = n.config.New(n, &n.Setup)
-			n.Setup.Disk = nil
-			n.server.Start()
-			n.hasStarted = true
-			close(n.started)
-		})
+		spawn(n.startServer)
 		n.skipTime(maxStartup, func() bool { return n.hasStarted || n.lastWrite > 0 })
 	case "timer":
 		n.wakeAtUs = 0
 	case "election_timeout":
-		// Raft is safe with any clock, so this cannot cause a false alarm.
-		calls, writes, isLeader := n.lastCall, n.lastWrite, n.status.Role == "leader"
-		limit := time.Duration(n.Setup.ElectionTimeoutMaxUs) * time.Microsecond
-		n.skipTime(limit, func() bool { return isLeader || n.lastCall > calls || n.lastWrite > writes })
+		n.skipToElection()
 	case "message":
-		start(func() { n.receive(in.From, in.Message) })
+		spawn(func() { n.receive(in.From, in.Message) })
 	case "flushed":
-		start(func() {
-			close(n.flushed)
-			n.lastFlushed, n.flushed = in.Token, make(chan struct{})
-		})
+		spawn(func() { n.finishFlush(in.Token) })
 	case "stall":
-		n.stall.Stall, n.stall.used = in.Stall, map[*point]bool{}
+		n.stall.Stall = in.Stall
+		n.stall.used = map[*point]bool{}
 		if in.DurationUs == 0 {
-			start(func() {
-				close(n.stall.ended)
-				n.stall.ended = make(chan struct{})
-			})
+			spawn(n.endStalls)
 		}
 	default:
-		start(func() {
+		spawn(func() {
 			<-n.started
 			n.server.Handle(in)
 		})
 	}
 }
 
+func (n *Node) startServer() {
+	n.started = make(chan struct{})
+	n.flushed = make(chan struct{})
+	n.stall.ended = make(chan struct{})
+
+	n.server = n.config.New(n, &n.Setup)
+	n.Setup.Disk = nil
+	n.server.Start()
+
+	n.hasStarted = true
+	close(n.started)
+}
+
+// finishFlush wakes the goroutines that wait in Sync.
+func (n *Node) finishFlush(token uint64) {
+	close(n.flushed)
+	n.lastFlushed = token
+	n.flushed = make(chan struct{})
+}
+
+// endStalls wakes the goroutines that wait in stallAt.
+func (n *Node) endStalls() {
+	close(n.stall.ended)
+	n.stall.ended = make(chan struct{})
+}
+
+// skipToElection moves the clock until the server calls or writes, unless it is the leader. Raft is safe
+// with any clock, so this cannot cause a false alarm.
+func (n *Node) skipToElection() {
+	isLeader := n.status.Role == "leader"
+	calls, writes := n.lastCall, n.lastWrite
+	n.skipTime(n.electionTimeout(), func() bool { return isLeader || n.lastCall > calls || n.lastWrite > writes })
+}
+
 // skipTime moves the clock from timer to timer until isDone, by at most limit.
 func (n *Node) skipTime(limit time.Duration, isDone func() bool) {
 	end := n.now + int64(limit)
-	for next := n.scheduler.run(n.now); !isDone() && next > n.now && next <= end; next = n.scheduler.run(n.now) {
+	for {
+		next := n.scheduler.run(n.now)
+		if isDone() || next <= n.now || next > end {
+			return
+		}
+
 		skipped := max(next-n.now, int64(timerResolution))
 		n.origin += skipped
 		n.now += skipped
@@ -275,10 +339,11 @@ func (n *Node) stallAt(op *operation, holdsLock bool) {
 	if p.number < request.FirstPoint || p.number > request.LastPoint || request.used[p] {
 		return
 	}
+
 	request.used[p] = true
 	n.Outputs.Stalled(request.DurationUs, p.place)
 	select {
-	case <-time.After(time.Duration(min(request.DurationUs, 1<<50)) * time.Microsecond):
+	case <-time.After(time.Duration(min(request.DurationUs, maxStallUs)) * time.Microsecond):
 	case <-request.ended:
 	}
 }
@@ -286,21 +351,37 @@ func (n *Node) stallAt(op *operation, holdsLock bool) {
 // report adds what has changed in the status and the log.
 func (n *Node) report(out *raftworks.Reply) {
 	status, entries := n.server.Report()
-	hasSameStart := n.status != nil && n.status.SnapshotIndex == status.SnapshotIndex && n.status.SnapshotTerm == status.SnapshotTerm
-	if n.status == nil || !reflect.DeepEqual(*n.status, status) {
+	previous := n.status
+	if previous == nil || !reflect.DeepEqual(*previous, status) {
 		n.status, out.Status = &status, &status
 	}
 	if n.config.Capabilities["reports_log"] != true {
 		return
 	}
+
+	// After a new snapshot, the whole log is reported again.
 	same := 0
-	for hasSameStart && same < min(len(entries), len(n.entries)) && isSame(entries[same], n.entries[same]) {
-		same++
+	if previous != nil && previous.SnapshotIndex == status.SnapshotIndex && previous.SnapshotTerm == status.SnapshotTerm {
+		same = commonPrefix(entries, n.entries)
+		if same == len(entries) && same == len(n.entries) {
+			return
+		}
 	}
-	if !hasSameStart || same < max(len(entries), len(n.entries)) {
-		n.entries = slices.Clone(entries)
-		out.Log = &raftworks.Log{First: status.SnapshotIndex + uint64(same) + 1, Entries: append([]raftworks.Entry{}, entries[same:]...)}
+
+	n.entries = slices.Clone(entries)
+	out.Log = &raftworks.Log{
+		First:   status.SnapshotIndex + uint64(same) + 1,
+		Entries: append([]raftworks.Entry{}, entries[same:]...),
 	}
+}
+
+// commonPrefix returns the number of entries with which both logs begin.
+func commonPrefix(a, b []raftworks.Entry) int {
+	count := 0
+	for count < min(len(a), len(b)) && isSame(a[count], b[count]) {
+		count++
+	}
+	return count
 }
 
 func isSame(a, b raftworks.Entry) bool {

@@ -95,37 +95,57 @@ func (s *scheduler) run(now int64) int64 {
 
 // Point implements runtime.RwHooks.
 func (s *scheduler) Point(pc uintptr, kind runtime.RwPointKind, holdsLock bool) {
-	op, isKnown := operations[pc]
-	if !isKnown {
-		if frame := frameAt(pc); s.isInImplementation(frame) {
-			op = &operation{pc, kind, frame, map[uintptr]*point{}}
-		}
-		operations[pc] = op
-	}
+	op := s.operationAt(pc, kind)
 	isWork := s.cpu != nil && (op != nil || kind == runtime.RwPolling || s.cpu.charges(pc))
 	if isWork {
 		s.cpu.work()
 	} else if op == nil || s.isAtomic {
 		return
 	}
-	limit := maxSpins
-	if s.cpu == nil && s.polled[op] {
-		limit = laterSpins
+
+	s.points++
+	spins := runtime.RwSpin(kind)
+	isBusy := spins > s.spinLimit(op) || s.points > maxPoints
+	if isBusy && !holdsLock {
+		s.pauseBusyLoop(op)
 	}
-	if s.points++; (runtime.RwSpin(kind) > limit || s.points > maxPoints) && !holdsLock {
-		s.polled[op] = true
-		if s.cpu != nil {
-			s.cpu.pausedUntil = s.node.Now() + int64(spinPause)
-		}
-		time.Sleep(spinPause)
-	}
+
 	if op != nil {
 		s.delay(op, holdsLock)
 	}
 }
 
+// operationAt returns the operation at pc, or nil outside the implementation.
+func (s *scheduler) operationAt(pc uintptr, kind runtime.RwPointKind) *operation {
+	op, isKnown := operations[pc]
+	if !isKnown {
+		if frame := frameAt(pc); s.isInImplementation(frame) {
+			op = &operation{pc: pc, kind: kind, frame: frame, points: map[uintptr]*point{}}
+		}
+		operations[pc] = op
+	}
+	return op
+}
+
+// spinLimit returns the number of points without waiting after which a goroutine is paused at op.
+func (s *scheduler) spinLimit(op *operation) int {
+	if s.cpu == nil && s.polled[op] {
+		return laterSpins
+	}
+	return maxSpins
+}
+
+func (s *scheduler) pauseBusyLoop(op *operation) {
+	s.polled[op] = true
+	if s.cpu != nil {
+		s.cpu.pausedUntil = s.node.Now() + int64(spinPause)
+	}
+	time.Sleep(spinPause)
+}
+
 // point returns the point at which the goroutine is about to perform op.
 func (s *scheduler) point(op *operation) *point {
+	// Skip Callers, this function, stallAt and Point.
 	var pcs [12]uintptr
 	stack := pcs[:runtime.Callers(4, pcs[:])]
 	var callerPC uintptr
@@ -135,6 +155,7 @@ func (s *scheduler) point(op *operation) *point {
 	if p := op.points[callerPC]; p != nil {
 		return p
 	}
+
 	hash := fnv.New64a()
 	fmt.Fprint(hash, op.frame.Function, op.kind)
 	place := fmt.Sprintf("before %s at %s", operationNames[op.kind], position(op.frame))
@@ -142,8 +163,10 @@ func (s *scheduler) point(op *operation) *point {
 		fmt.Fprint(hash, caller.Function)
 		place += ", called from " + position(caller)
 	}
-	op.points[callerPC] = &point{hash.Sum64() % pointNumbers, place}
-	return op.points[callerPC]
+
+	p := &point{number: hash.Sum64() % pointNumbers, place: place}
+	op.points[callerPC] = p
+	return p
 }
 
 func frameAt(pc uintptr) runtime.Frame {
@@ -151,6 +174,7 @@ func frameAt(pc uintptr) runtime.Frame {
 	return frame
 }
 
+// isInImplementation returns whether a frame is in the package under test, in its tests, or below it.
 func (s *scheduler) isInImplementation(frame runtime.Frame) bool {
 	// The linker escapes the dots in the last element of a path.
 	rest, ok := strings.CutPrefix(strings.ReplaceAll(frame.Function, "%2e", "."), s.implementation)

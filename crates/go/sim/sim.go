@@ -70,8 +70,10 @@ const minHeap uint64 = 32 << 20
 func init() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
+
 	// The old kind of timer, which go.mod may select, would wake a node for ticks that it never receives.
 	os.Setenv("GODEBUG", "asynctimerchan=0")
+
 	maps.RwKeyOrder = &assignmentOrder{latest: map[uintptr]uint64{}}
 }
 
@@ -88,7 +90,9 @@ func (o *assignmentOrder) Record(key unsafe.Pointer) {
 }
 
 func (o *assignmentOrder) Sort(keys []unsafe.Pointer) {
-	slices.SortFunc(keys, func(a, b unsafe.Pointer) int { return cmp.Compare(o.latest[uintptr(a)], o.latest[uintptr(b)]) })
+	slices.SortFunc(keys, func(a, b unsafe.Pointer) int {
+		return cmp.Compare(o.latest[uintptr(a)], o.latest[uintptr(b)])
+	})
 }
 
 // Serve runs nodes until standard input ends.
@@ -96,6 +100,7 @@ func Serve(config Config) {
 	for _, name := range []string{"reports_status", "forced_elections", "stalls"} {
 		config.Capabilities[name] = true
 	}
+
 	// Collecting the original would close standard error.
 	defer runtime.KeepAlive(os.Stdout)
 	os.Stdout = Stdout

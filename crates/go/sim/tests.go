@@ -23,6 +23,8 @@ const (
 	// machine does the same, so a test must tolerate it.
 	stallOdds    = 100
 	maxTestStall = 5 * time.Millisecond
+	// testDeadlockInterval is the time between two checks for a deadlock.
+	testDeadlockInterval = 3 * time.Second
 	// A failure mentions work that has taken at least this long, and this share of the test's time.
 	notableWork        = 10 * time.Millisecond
 	notableWorkPercent = 25
@@ -71,6 +73,7 @@ func (c *cpu) charges(pc uintptr) bool {
 func (c *cpu) work() {
 	cost := pointCost + time.Duration(c.node.EncodedBytes)*encodedByteCost
 	c.node.EncodedBytes = 0
+
 	slowdown := min(1+c.load/slowdownInterval, maxSlowdown)
 	c.node.Advance(int64(cost * slowdown))
 	if c.node.IsSliceOver() {
@@ -101,31 +104,44 @@ func UseVirtualTime(implementation string) {
 		// The tests are only being listed.
 		return
 	}
-	yieldPercent := []uint32{0, 10, 50}[seed/2%3]
-	s := newScheduler(implementation, seed, func(_ *operation, holdsLock bool) {
-		if seed%2 == 1 && !holdsLock && runtime.RwChoose(stallOdds) == 0 {
-			time.Sleep(time.Duration(runtime.RwChoose(uint32(maxTestStall))))
-		}
-		if runtime.RwChoose(100) < yieldPercent {
-			runtime.Gosched()
-		}
-	})
+
+	s := newScheduler(implementation, seed, randomDelay(seed))
 	s.cpu = &cpu{node: s.node, isCharged: map[uintptr]bool{}}
 	s.node.IsNoisy = true
+
 	// Tests get the kind of timer that go.mod selects, as under `go test`.
 	os.Unsetenv("GODEBUG")
 	runtime.RwMayExit = true
 	runtime.RwRunMain = func(main func()) { s.runTests(main, epoch+int64(seed%1e9)) }
 }
 
+// randomDelay returns the policy for scheduling points. Six consecutive seeds cover each combination of
+// stalls and yields.
+func randomDelay(seed uint64) func(*operation, bool) {
+	hasStalls := seed%2 == 1
+	yieldPercent := []uint32{0, 10, 50}[seed/2%3]
+
+	return func(_ *operation, holdsLock bool) {
+		if hasStalls && !holdsLock && runtime.RwChoose(stallOdds) == 0 {
+			time.Sleep(time.Duration(runtime.RwChoose(uint32(maxTestStall))))
+		}
+		if runtime.RwChoose(100) < yieldPercent {
+			runtime.Gosched()
+		}
+	}
+}
+
 // runTests runs the main function that `go test` has generated, which ends the process.
 func (s *scheduler) runTests(main func(), start int64) {
 	runtime.RwTestsFailed = func() { s.cpu.noteWork(start) }
 	s.node.Go(main)
-	for now := start; ; collectGarbage() {
+
+	now := start
+	for {
 		s.node.SliceEnd = now + int64(timeSlice)
 		next := s.run(now)
-		s.checkDeadlock(now, 3*time.Second, false)
+		s.checkDeadlock(now, testDeadlockInterval)
+
 		switch {
 		case s.failure != nil:
 			s.cpu.noteWork(start)
@@ -142,13 +158,14 @@ func (s *scheduler) runTests(main func(), start int64) {
 		next = max(next, end, s.node.SliceEnd)
 		s.cpu.record(time.Duration(end-now), time.Duration(next-end))
 		s.cpu.occupied += time.Duration(min(max(end, s.cpu.pausedUntil), next) - now)
+
 		now = next
+		collectGarbage()
 	}
 }
 
+// exitStuck ends the process with a message and the stacks of the goroutines.
 func (s *scheduler) exitStuck(text string) {
-	all := s.node.Blocked()
-	sortByTime(all)
 	running := stacks("A goroutine is running", s.node.Runnable())
-	exit(1, text, append(running, stacks("A goroutine is blocked", all)...))
+	exit(1, text, append(running, s.blockedStacks()...))
 }
