@@ -48,7 +48,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Runs one server until the program exits.
+/// Runs one server. IDs start at 1, so `network[n - 1]` reaches server `n`.
 fn serve(
     id: ServerId,
     mailbox: &Receiver<Input>,

@@ -28,6 +28,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             state.voted_for = None;
         }
         if !self.config.rule_enabled(Rule::SaveTerm) {
+            // A restart then knows only the term that its log shows.
             state = HardState {
                 term: self.log.last().term,
                 voted_for: None,
@@ -77,11 +78,14 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// If `Rule::SnapshotMatches` is disabled, treats a compacted `previous` entry as a conflict
     /// and deletes the remaining log.
     pub(crate) fn ablate_snapshot_match(&mut self, previous: Position) {
+        if self.config.rule_enabled(Rule::SnapshotMatches) {
+            return;
+        }
+
         let base = self.log.base().index;
         let last = self.log.last().index;
-
-        let trusts = self.config.rule_enabled(Rule::SnapshotMatches) || previous.index >= base;
-        if !trusts && base < last {
+        let previous_is_compacted = previous.index < base;
+        if previous_is_compacted && base < last {
             self.truncate_log(base.next(), last);
         }
     }
@@ -124,16 +128,21 @@ pub(crate) fn wins_without_majority(
         return false;
     }
 
-    // The naive tally: it merges the sets of a joint configuration, and counts duplicate replies.
+    // A naive tally: it merges the sets of a joint configuration, and counts replies, not voters.
     let voters = configuration
         .all()
         .into_iter()
         .filter(|&id| configuration.is_voter(id))
         .count();
     let granted = votes.iter().filter(|vote| vote.granted).count();
-    let majority = granted > voters / 2;
-    let half = granted >= (voters / 2).max(1);
-    (half && !config.rule_enabled(Rule::StrictMajority))
-        || (majority && !config.rule_enabled(Rule::CountVotersOnce))
-        || (majority && !config.rule_enabled(Rule::BothMajorities))
+
+    // The bug: `>=` in place of `>`. Even so, a candidate needs at least one vote.
+    if !config.rule_enabled(Rule::StrictMajority) {
+        return granted >= (voters / 2).max(1);
+    }
+
+    // The bug: a majority of the naive tally is taken for a quorum.
+    let counts_duplicates = !config.rule_enabled(Rule::CountVotersOnce);
+    let merges_joint_sets = !config.rule_enabled(Rule::BothMajorities);
+    (counts_duplicates || merges_joint_sets) && granted > voters / 2
 }

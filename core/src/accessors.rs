@@ -65,11 +65,11 @@ impl<C, O> Server<C, O> {
     /// Call this before you pass the server another input, which could replace the entries. Calling
     /// [`Server::poll`] in between is safe.
     pub fn entries_of(&self, write: &Write) -> Range<'_, C> {
-        let nothing = LogWrite {
+        let empty_range = LogWrite {
             first: Index(1),
             last: Index::ZERO,
         };
-        let LogWrite { first, last } = write.log.unwrap_or(nothing);
+        let LogWrite { first, last } = write.log.unwrap_or(empty_range);
         self.log.range(first, last)
     }
 
@@ -105,7 +105,7 @@ impl<C, O> Server<C, O> {
             .front()
             .map(|read| read.started.after_us(self.config.read_timeout_us));
 
-        // The first arm is only a fast path for the common case.
+        // The first arm is a fast path: usually no transfer or read is pending.
         match (own, transfer.or(read)) {
             (own, None) => own,
             _ => [own, transfer, read].into_iter().flatten().min(),

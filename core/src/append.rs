@@ -121,6 +121,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         if previous.index >= self.commit || term < self.hard_state.term {
             return Ok(());
         }
+
+        // We have compacted all of these indexes, so there are no entries to compare one by one.
         if last.index < self.log.base().index {
             return self.check_committed_position(last);
         }
@@ -129,8 +131,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(first) = entries.iter().find(is_new) else {
             return Ok(());
         };
-        // If a rule has been disabled, allow committed entries to be overwritten unless they are
-        // already compacted.
+
+        // A request whose `previous` entry we lack fails the consistency check, so it overwrites
+        // nothing. If a rule has been disabled, committed entries may be overwritten unless they
+        // are already compacted.
         if first.index <= self.commit
             && self.log.contains(previous)
             && (self.config.raft_guarantees_hold() || first.index <= self.log.base().index)
@@ -357,10 +361,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.note(Note::EntriesRemoved { first, last });
 
         // Fall back to the previous configuration if the latest was truncated (dissertation 4.1).
-        if self.configurations.truncate_from(first) {
+        let lost_configuration = self.configurations.truncate_from(first);
+        if lost_configuration {
             let (index, _) = *self.configurations.latest();
             self.note(Note::ConfigurationFellBack { index });
             // An addition that is undone must not be mistaken for a committed removal.
+            // `configuration_changed` sets the flag again if a remaining configuration includes us.
             self.was_member = false;
             self.configuration_changed();
         }

@@ -131,7 +131,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         Some(Output::Apply { first, last })
     }
 
-    /// Returns the pending snapshot once it is durable and within the apply limit.
     #[cold]
     fn poll_restore(&mut self) -> Option<Output<C>> {
         let Some(Output::Restore(snapshot)) = self.next_to_apply() else {

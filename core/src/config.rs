@@ -352,6 +352,7 @@ impl Config {
         let million = 1_000_000_u128;
         let drift = million.saturating_add(u128::from(self.max_clock_drift_ppm));
         let scaled = u128::from(self.election_timeout_min_us).saturating_mul(million);
+        // `drift` is at least a million, so the division cannot fail.
         scaled.checked_div(drift).unwrap_or(0) as u64
     }
 }

@@ -50,6 +50,7 @@ pub struct Members {
     voters: Vec<ServerId>,
     learners: Vec<ServerId>,
     quorums: Quorums,
+    /// Sorted by ID. A server can have an address before it is a member.
     addresses: Vec<(ServerId, Arc<str>)>,
     locked_out: Vec<ServerId>,
 }
@@ -308,7 +309,6 @@ fn disjoint(
     (left.len() == first_size && right.len() == second_size).then_some(DisjointQuorums(left, right))
 }
 
-/// Sorts `ids`, rejecting zero and duplicates.
 fn sorted_ids(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     let mut sorted: Vec<ServerId> = Vec::with_capacity(ids.len());
     for id in ids {
@@ -349,6 +349,7 @@ fn sorted_ids(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     serde(try_from = "crate::serialization::UncheckedConfiguration")
 )]
 pub struct Configuration {
+    /// `None` only for [`Configuration::joining`], which has no `outgoing` members either.
     members: Option<Members>,
     outgoing: Option<Members>,
     leave: Leave,

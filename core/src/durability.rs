@@ -42,10 +42,11 @@ const MAX_SNAPSHOT_WRITES: usize = 64;
 struct PendingWrite {
     /// Time at which the write was issued.
     issued_at: Time,
-    /// Last log index that this write makes durable. Lowered if the log is truncated in the
-    /// meantime.
+    /// Last log index that this write makes durable, or zero if it leaves the log alone. Lowered if
+    /// the log is truncated in the meantime.
     last_index: Index,
-    /// Last index of the snapshot that this write installs, or zero.
+    /// Last index of the snapshot that this write installs, or zero. `stable` takes the maximum
+    /// with these two indexes, so a zero has no effect.
     installs: Index,
     /// Last index of the locally taken snapshot that this write makes current, if any.
     takes: Option<Index>,
@@ -76,7 +77,7 @@ impl SnapshotChange {
 /// Tracks the unwritten changes and pending writes of a server since it last started.
 #[derive(Clone, Debug)]
 pub(crate) struct Durability {
-    /// The latest write that was issued.
+    /// The latest write that was issued. IDs start at 1, so `WriteId(0)` is always durable.
     issued: WriteId,
     /// The highest ID up to which all writes are durable.
     durable: WriteId,
@@ -95,7 +96,9 @@ pub(crate) struct Durability {
     /// First index of stale entries that a crash left on disk while a snapshot was replacing them.
     /// They are deleted first, so that no new entry is ever appended after them.
     leftover: Option<Index>,
-    /// Whether there is anything to write. Cached because every poll checks it.
+    /// Whether there is anything to write, cached because every poll checks it. Set whenever a
+    /// change is recorded in `hard_state_changed`, `unwritten`, `snapshots` or `leftover`, and
+    /// recomputed by `issue`.
     dirty: bool,
 }
 
@@ -281,7 +284,6 @@ impl Durability {
         Ok(())
     }
 
-    /// Retires completed writes from the front, up to the first that is still in progress.
     fn advance_durable(&mut self) {
         while let Some(&oldest) = self.pending.front().filter(|pending| pending.done) {
             self.pending.pop_front();
@@ -294,17 +296,14 @@ impl Durability {
         self.durable = self.durable.next();
     }
 
-    /// Returns the time at which the oldest pending write was issued.
     pub(crate) fn oldest_pending_time(&self) -> Option<Time> {
         self.pending.front().map(|pending| pending.issued_at)
     }
 
-    /// Returns the last index up to which the log on disk matches the log in memory.
     pub(crate) fn stable(&self) -> Index {
         self.stable
     }
 
-    /// Returns the highest ID up to which all writes are durable.
     pub(crate) fn durable(&self) -> WriteId {
         self.durable
     }
@@ -340,7 +339,8 @@ impl Durability {
     /// Returns the write after which all current in-memory state is durable.
     pub(crate) fn barrier(&self) -> WriteId {
         // Predict how many writes `issue` will need: the hard state goes in the first one, and the
-        // log goes with the last snapshot change.
+        // log goes with the last snapshot change. Deleting stale entries takes a write before
+        // those, which can carry the hard state but nothing else.
         let later = (self.snapshots.len() as u64).max(u64::from(self.unwritten.is_some()));
         let writes = if later > 0 {
             later.saturating_add(u64::from(self.leftover.is_some()))
@@ -404,6 +404,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         write: SnapshotWrite,
         compact: Option<Index>,
     ) -> Option<WriteId> {
+        // The write that would have carried the unwritten entries, if there are any.
         let log_write = self.durability.unwritten.map(|_| self.durability.barrier());
         let barrier = self.durability.snapshot_changed(write, compact)?;
 
@@ -424,7 +425,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.outbox.iter().position(|(after, _)| *after <= durable)
     }
 
-    /// Removes the message at `position` from the outbox and returns the output that sends it.
     pub(crate) fn take_message(&mut self, position: usize) -> Option<Output<C>> {
         // Fast path that moves the message only once.
         if position == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
@@ -445,6 +445,7 @@ mod tests {
         voted_for: None,
     };
 
+    /// Issues a write that replaces the log from `first` onwards with entries up to `last`.
     fn write(durability: &mut Durability, first: u64, last: u64) -> WriteId {
         durability.log_truncated(Index(first));
         durability.issue(STATE, Index(last), Time(0)).id

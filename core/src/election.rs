@@ -63,7 +63,6 @@ const MAX_DOUBLINGS: u32 = 6;
 
 /// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Starts an election, or the PreVote round that precedes it.
     pub(crate) fn election_timed_out(&mut self) {
         let reason = match self.role {
             RoleState::Candidate { .. } => ElectionReason::NoWinner,
@@ -80,6 +79,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// cannot win does not disrupt the cluster.
     fn start_pre_election(&mut self, reason: ElectionReason) {
         let Some(term) = self.hard_state.term.checked_next() else {
+            // The term would overflow, so there is no next term to ask about.
             return self.reset_election_timer(TimerReason::ElectionStarted);
         };
 
@@ -116,6 +116,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.reset_election_timer(TimerReason::ElectionStarted);
 
         // `send` holds the requests until the new term and our vote are durable (Figure 2).
+        // `count_own_vote` waits for the same write.
         let last = self.log.last();
         let transfer = matches!(reason, ElectionReason::Transfer { .. });
         for peer in self.peers() {
@@ -349,6 +350,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             Body::RequestPreVote { term, .. } => {
                 self.reply_to_pre_vote(candidate, term, Some(reason));
             }
+            // `stickiness_refusal` refuses only one other kind of message: RequestVote.
             _ => self.reply_to_vote(candidate, message.term, Some(reason)),
         }
     }
@@ -401,8 +403,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.consider_campaigning(refusal);
     }
 
-    /// Delays our next election if our vote for ourselves, which does not count, blocked an
-    /// eligible rival.
+    /// Delays our next election if we are not a voter, and refused a candidate with an up-to-date
+    /// log only because we had already voted for ourselves.
     ///
     /// A candidate that is not a voter may be unable to reach a quorum. By voting for itself term
     /// after term, it could block the only server that can win.

@@ -83,7 +83,6 @@ impl<C> Entry<C> {
 }
 
 impl<C: Command> Entry<C> {
-    /// Returns the size of the entry's command. Other entries count as zero.
     pub(crate) fn size_bytes(&self) -> u64 {
         self.command().map_or(0, Command::size_bytes)
     }

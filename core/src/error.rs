@@ -245,7 +245,6 @@ impl fmt::Display for DisjointQuorums {
     }
 }
 
-/// Writes `ids`, separated by commas.
 fn write_ids(f: &mut fmt::Formatter<'_>, ids: &[ServerId]) -> fmt::Result {
     for (i, id) in ids.iter().enumerate() {
         let separator = if i == 0 { "" } else { ", " };

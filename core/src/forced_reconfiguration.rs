@@ -117,6 +117,7 @@ impl<C> Saved<C> {
         };
 
         let write = Write {
+            // No server issued this write, so it takes the ID that servers never use.
             id: WriteId(0),
             hard_state: Some(HardState {
                 term: entry.term,

@@ -191,6 +191,7 @@ impl<C> Log<C> {
             }
         }
 
+        // `low` is the base or an entry in the log, so it has a term.
         let index = Index(low);
         Position {
             term: self.term_at(index).unwrap_or_default(),
@@ -202,9 +203,11 @@ impl<C> Log<C> {
 /// An iterator over log entries in index order, returned by [`Log::range`].
 #[derive(Clone, Debug)]
 pub struct Range<'a, C> {
+    /// The rest of the current chunk. It is followed by `chunks`, and then by `tail`.
     entries: core::slice::Iter<'a, Entry<C>>,
     chunks: core::slice::Iter<'a, Arc<Vec<Entry<C>>>>,
     tail: &'a [Entry<C>],
+    /// Number of entries left in the range, which can end before the log does.
     remaining: u64,
 }
 
@@ -235,7 +238,6 @@ impl<'a, C> Iterator for Range<'a, C> {
 }
 
 impl<C: Command> Log<C> {
-    /// Returns the total size of the commands from `first` to `last` inclusive.
     #[inline]
     pub(crate) fn command_bytes(&self, first: Index, last: Index) -> u64 {
         self.range(first, last)
@@ -296,6 +298,7 @@ impl<C: Clone> Log<C> {
     pub(crate) fn compact(&mut self, to: Index) {
         let to = to.min(self.last.index);
         let Some(term) = self.term_at(to) else {
+            // The log is already compacted beyond `to`.
             return;
         };
         self.base = Position { term, index: to };
@@ -387,6 +390,7 @@ impl<C: Clone> Log<C> {
             self.chunks.truncate(chunk);
         }
 
+        // The guard above makes this the base or a remaining entry, so it has a term.
         let index = first.previous();
         self.last = Position {
             term: self.term_at(index).unwrap_or_default(),
@@ -407,6 +411,11 @@ mod tests {
             payload: Payload::Noop,
         });
         Log::restore(None, entries.collect(), true).expect("a valid log")
+    }
+
+    /// Returns `length` terms that start at 1 and rise every ten entries.
+    fn rising_terms(length: u64) -> Vec<u64> {
+        (0..length).map(|i| 1 + i / 10).collect()
     }
 
     fn terms(log: &Log<Vec<u8>>) -> Vec<u64> {
@@ -435,9 +444,10 @@ mod tests {
 
     #[test]
     fn truncation_at_any_index_keeps_the_prefix() {
+        // These lengths lie on both sides of the chunk boundaries at 64 and 128.
         for length in [0, 1, 63, 64, 65, 128, 130] {
             for first in 1..=length + 2 {
-                let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
+                let all = rising_terms(length);
                 let mut log = log_of(&all);
                 log.truncate_from(Index(first));
 
@@ -453,7 +463,7 @@ mod tests {
     fn compaction_at_any_index_keeps_the_suffix() {
         for length in [1_u64, 63, 64, 65, 130, 200] {
             for to in 0..=length {
-                let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
+                let all = rising_terms(length);
                 let mut log = log_of(&all);
                 log.compact(Index(to));
 

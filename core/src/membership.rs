@@ -46,7 +46,6 @@ pub(crate) struct LogConfigurations {
 }
 
 impl LogConfigurations {
-    /// Collects the configurations that follow `base` in `log`.
     pub(crate) fn new<C>(base: (Index, Arc<Configuration>), log: &Log<C>) -> LogConfigurations {
         let mut entries = Vec::new();
         for entry in log.range(base.0.next(), log.last().index) {
@@ -57,7 +56,6 @@ impl LogConfigurations {
         LogConfigurations { base, entries }
     }
 
-    /// Returns the configuration in use and its index.
     pub(crate) fn latest(&self) -> &(Index, Arc<Configuration>) {
         self.entries.last().unwrap_or(&self.base)
     }
@@ -119,7 +117,6 @@ impl LogConfigurations {
         self.base.0 = index;
     }
 
-    /// Replaces all configurations with one that applies from `index`.
     pub(crate) fn reset(&mut self, index: Index, configuration: &Arc<Configuration>) {
         self.entries.clear();
         self.base = (index, Arc::clone(configuration));
@@ -165,6 +162,7 @@ pub(crate) fn apply_change(
     change: Change,
 ) -> Result<Configuration, ChangeRefusal> {
     let Some(members) = current.members() else {
+        // A joining server has no members to change.
         return Err(ChangeRefusal::NoEffect);
     };
 
@@ -224,6 +222,7 @@ fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, Ch
         Change::SetAddress(id, ref address) => {
             return Ok(members.clone().with_address(id, Arc::clone(address)));
         }
+        // `apply_change` handles these two itself, and never passes them here.
         Change::Replace { .. } | Change::Leave => return Ok(members.clone()),
     };
 
@@ -233,7 +232,6 @@ fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, Ch
     replace_servers(members, next_voters, next_learners).map_err(ChangeRefusal::Configuration)
 }
 
-/// Returns the successor of `members` that has the given voters and learners.
 fn replace_servers(
     members: &Members,
     voters: Vec<ServerId>,
@@ -290,7 +288,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(position)
     }
 
-    /// Checks that the server's current state allows `change`.
     fn check_change_allowed(&self, change: &Change) -> Result<(), ChangeRefusal> {
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
@@ -329,7 +326,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
-    /// Returns a server that `change` would make a voter before it has caught up, if there is one.
     fn lagging_new_voter(&self, change: &Change) -> Option<ServerId> {
         let voters: &[ServerId] = match change {
             Change::AddVoter(id) => core::slice::from_ref(id),
@@ -407,10 +403,13 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Lets a learner or a removed server campaign if it has just refused a candidate that
     /// considers it a voter.
     ///
-    /// Such a candidate has an older log, with an entry that makes this server a voter and may
-    /// never be committed. The candidate may need our vote, while servers without that entry need
-    /// the candidate's, so this server may be the only one that can win. This does not apply if the
-    /// candidate's log is a prefix of ours: it then has no such entry and is merely behind.
+    /// The candidate's log is older than ours, but has an entry that makes us a voter. We lack that
+    /// entry, and it may never be committed. This can block the other servers: the candidate may
+    /// need our vote, which we refuse, while the servers without the entry need the candidate's
+    /// vote. We may then be the only server that can win.
+    ///
+    /// This does not apply if the candidate's log is a prefix of ours. It then has no entry that we
+    /// lack, and is merely behind.
     pub(crate) fn consider_campaigning(&mut self, refusal: Option<VoteRefusal>) {
         let Some(VoteRefusal::LogBehind { candidate, .. }) = refusal else {
             return;
@@ -456,8 +455,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Returns whether this leader is not a voter in `latest` and has committed the entry that
-    /// the others need in order to take over.
+    /// Returns whether this server leads without being a voter in `latest`, and has committed an
+    /// entry from its own term, so that a voter can take over.
     fn should_step_down(&self, latest: &Configuration) -> bool {
         matches!(&self.role, RoleState::Leader(leader) if self.commit >= leader.first_index)
             && !latest.is_voter(self.config.id)
@@ -468,6 +467,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     #[inline(always)]
     pub(crate) fn check_configuration_committed(&mut self) {
         let (index, latest) = self.configurations.latest();
+        // Settled means that the commit has been announced and no step of the change remains.
         let is_settled = *index <= self.committed_configuration_index
             && !latest.is_joint()
             && !self.should_step_down(latest);
@@ -558,18 +558,18 @@ mod tests {
 
     #[test]
     fn compaction_keeps_the_last_covered_configuration_as_base() {
-        let of = |voters: u64| {
+        let with_voters = |voters: u64| {
             let voters = (1..=voters).map(ServerId).collect();
             Arc::new(Configuration::new(voters).expect("voters"))
         };
         let log = Log::<Vec<u8>>::default();
-        let mut configurations = LogConfigurations::new((Index(0), of(1)), &log);
+        let mut configurations = LogConfigurations::new((Index(0), with_voters(1)), &log);
         for index in 2..6 {
-            configurations.push(Index(index), of(index));
+            configurations.push(Index(index), with_voters(index));
         }
 
         configurations.compact(Index(4));
-        assert_eq!(configurations.base, (Index(4), of(4)));
-        assert_eq!(configurations.entries, [(Index(5), of(5))]);
+        assert_eq!(configurations.base, (Index(4), with_voters(4)));
+        assert_eq!(configurations.entries, [(Index(5), with_voters(5))]);
     }
 }

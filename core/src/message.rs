@@ -200,7 +200,6 @@ impl<C> Body<C> {
         }
     }
 
-    /// Returns whether this is a reply.
     pub(crate) fn is_reply(&self) -> bool {
         matches!(
             self,

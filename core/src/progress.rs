@@ -34,7 +34,7 @@ use alloc::sync::Arc;
 
 use crate::config::Config;
 use crate::snapshot::Snapshot;
-use crate::snapshot_transfer::{ChunkWindow, OutgoingSnapshot};
+use crate::snapshot_transfer::{ChunkToSend, ChunkWindow, OutgoingSnapshot};
 use crate::types::{Index, Round, ServerId, Time};
 
 /// The way in which the leader replicates to a follower.
@@ -70,7 +70,7 @@ impl InFlightLimits {
     }
 }
 
-/// The reason for a heartbeat.
+/// The reason for a heartbeat. If both are due, one heartbeat is sent, for the later variant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Heartbeat {
     /// A read needs a reply, which confirms that this server is still the leader.
@@ -106,17 +106,22 @@ pub struct Progress {
     /// The leader's round when `match_index` last advanced.
     match_round: Round,
     next_index: Index,
+    /// Determines which of `probe`, `in_flight` and `snapshot` is in use. The others are empty, and
+    /// in `Regressed` mode all three are.
     mode: Mode,
+    /// The outstanding request in `Probe` mode, if any.
     probe: Option<Probe>,
     /// The heartbeat that is due, if any.
     heartbeat: Option<Heartbeat>,
-    /// Whether the follower is waiting for a snapshot slot, in `Probe` mode. Its heartbeat replies
-    /// then say nothing about its log.
+    /// Whether the follower, in `Probe` mode, has just been denied a snapshot slot. Its heartbeat
+    /// replies then say nothing about its log. The next periodic heartbeat clears the flag.
     queued: bool,
-    /// Time at which the follower started waiting for a snapshot slot.
+    /// Time at which the follower started waiting for a snapshot slot. Unlike `queued`, it survives
+    /// heartbeats, so that the follower keeps its place in the queue.
     queued_since: Option<Time>,
-    /// The pipelined requests, oldest first.
+    /// The pipelined requests in `Replicate` mode, oldest first.
     in_flight: VecDeque<InFlight>,
+    /// Sum of the sizes in `in_flight`.
     bytes_in_flight: u64,
     first_round: Round,
     /// Time of the follower's last reply in this term.
@@ -126,6 +131,7 @@ pub struct Progress {
     /// First round since the pipeline was last reset. Rejections from earlier rounds refer to
     /// abandoned requests.
     reset_round: Round,
+    /// The transfer in `Snapshot` mode.
     snapshot: Option<OutgoingSnapshot>,
     catch_up: CatchUp,
 }
@@ -317,6 +323,8 @@ impl Progress {
         match (self.mode, carried) {
             (Mode::Probe, Some(bytes)) => self.probe = Some(Probe { end, bytes, round }),
             (Mode::Replicate, Some(bytes)) => self.extend_pipeline(end, bytes),
+            // A request without entries takes no room in the window, and only the two modes above
+            // send entries.
             _ => {}
         }
     }
@@ -328,17 +336,12 @@ impl Progress {
         self.bytes_in_flight = self.bytes_in_flight.saturating_add(bytes);
     }
 
-    /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
-    /// is the last. The chunk also serves as the heartbeat, if one is due.
-    pub(crate) fn next_chunk(
-        &mut self,
-        window: ChunkWindow,
-        round: Round,
-    ) -> Option<(Arc<Snapshot>, u64, bool)> {
+    /// Selects a snapshot chunk and records it as sent, or returns `None` if there is no transfer.
+    /// The chunk also serves as the heartbeat, if one is due.
+    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> Option<ChunkToSend> {
         self.heartbeat = None;
         let sent = self.snapshot.as_mut()?;
-        let (offset, done) = sent.next_chunk(window, round);
-        Some((Arc::clone(&sent.snapshot), offset, done))
+        Some(sent.next_chunk(window, round))
     }
 
     /// Handles an acknowledgment up to `index` and returns whether the match index advanced.
@@ -381,7 +384,6 @@ impl Progress {
         advanced
     }
 
-    /// Frees the part of the window that the acknowledged requests took up.
     #[inline]
     fn release_acknowledged(&mut self) {
         while let Some(&InFlight { end, bytes }) = self.in_flight.front() {
@@ -393,7 +395,6 @@ impl Progress {
         }
     }
 
-    /// Returns whether the follower already has every entry that the outgoing snapshot covers.
     fn snapshot_is_superfluous(&self) -> bool {
         self.snapshot()
             .is_none_or(|(snapshot, _)| snapshot.last.index <= self.match_index)
@@ -484,7 +485,6 @@ impl Progress {
         self.reset(Mode::Probe);
     }
 
-    /// Switches to sending `snapshot`.
     pub(crate) fn send_snapshot(&mut self, snapshot: Arc<Snapshot>) {
         self.next_index = snapshot.last.index.next();
         self.reset(Mode::Snapshot);
@@ -533,17 +533,26 @@ impl Progress {
 
     /// Handles an acknowledgment of `received` bytes of the snapshot that ends at `last`, and
     /// returns whether it changed the transfer's state.
+    ///
+    /// `round` is the round that the reply echoes, and `current` is the leader's current round.
     pub(crate) fn on_snapshot_ack(
         &mut self,
+        now: Time,
         last: Index,
         received: u64,
-        (round, current): (Round, Round),
+        round: Round,
+        current: Round,
     ) -> bool {
         let Some(sent) = &mut self.snapshot else {
             return false;
         };
-        sent.last_heard = self.last_heard;
-        sent.snapshot.last.index == last && sent.on_ack(received, round, current)
+
+        // A reply about another snapshot shows only that the follower is answering chunks.
+        sent.last_heard = now;
+        if sent.snapshot.last.index != last {
+            return false;
+        }
+        sent.on_ack(received, round, current)
     }
 
     /// Switches to `mode`, abandoning everything that is in flight.

@@ -70,7 +70,6 @@ pub(crate) enum ReadOrigin {
     Follower(ServerId, ReadId),
 }
 
-/// The step of the protocol that a read has reached.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ReadStage {
     /// Waiting for the leader's reply to ReadIndex.
@@ -92,7 +91,8 @@ pub(crate) fn initial_read_id(term: Term, seed: u64) -> ReadId {
         return ReadId(0);
     }
 
-    // Each range has 2^31 IDs. The first range is left to servers that start in term 0.
+    // Each range has 2^31 IDs. The first range is left to servers that start in term 0. The seed
+    // is inverted so that this draw does not repeat the one for the first election timeout.
     let high = SplitMix64::new(!seed).between(1, u32::MAX.into());
     ReadId(high.saturating_mul(1 << 31))
 }
@@ -126,6 +126,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             (RoleState::Leader(_), ReadKind::Index) => self.start_confirmation(),
             (_, ReadKind::Index) if self.leader().is_some() => ReadStage::Forwarded,
+            // No leader is known, or this is a lease read, which a follower cannot forward.
             _ => {
                 let leader = self.leader();
                 return Err(ReadRefusal::NotLeader { leader });
@@ -162,6 +163,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// full outbox drops it.
     fn forward_read(&mut self, leader: ServerId, read: ReadId) -> Result<(), ReadRefusal> {
         self.send(leader, Body::ReadIndex { read });
+
+        // `send` does not report a dropped message, but it queues any other at the back.
         match self.outbox.back().map(|(_, message)| &message.body) {
             Some(Body::ReadIndex { read: queued }) if *queued == read => Ok(()),
             _ => Err(ReadRefusal::TooManyReads),

@@ -118,7 +118,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Returns the reason to refuse a command of `size_bytes`, or `None` to accept it.
     fn propose_refusal(&self, size_bytes: u64) -> Option<ProposeRefusal> {
         // Only the leader creates entries (§5.3). The refusal redirects the client to it (§8).
         let RoleState::Leader(leader) = &self.role else {
@@ -229,6 +228,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let round = leader.round;
 
         // Move the followers out temporarily, because building messages borrows all of `self`.
+        // Until they are put back, `leader.followers` is empty and must not be consulted.
         let mut followers = core::mem::take(&mut leader.followers);
         let mut sent = false;
         let mut queue = self.snapshot_queue(&followers);
@@ -271,7 +271,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         SnapshotQueue::of(behind.filter(is_active))
     }
 
-    /// Sends a follower the one message that it needs next.
     fn send_to(&mut self, follower: &mut Progress, context: SendContext) {
         let index = follower.previous_index();
         match (follower.mode(), self.log.term_at(index)) {
@@ -361,7 +360,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return None;
         }
 
-        if follower.on_reply(now, round) {
+        let round_advanced = follower.on_reply(now, round);
+        if round_advanced {
             self.confirm_round();
         }
 
@@ -372,7 +372,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Handles a follower's acknowledgment of the log up to `match_index`.
     pub(crate) fn on_accepted(&mut self, from: ServerId, match_index: Index, round: Round) {
         let last = self.log.last().index;
         let only_acknowledged = self.config.rule_enabled(Rule::MatchAcknowledged);
@@ -462,8 +461,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         hint: Position,
         round: Round,
     ) {
-        // The logs cannot match above this index, because one of them has a higher term there than
-        // the other can have.
+        // Find the last index at which the logs could match. The follower's terms up to the hint
+        // are at most `hint.term`, which rules out our entries with a higher term. If we have
+        // compacted the hinted index, we have no terms to compare.
         let agreement = if hint.index < self.log.base().index {
             hint.index
         } else {
@@ -489,6 +489,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
         }
 
+        // Neither of these two branches is taken unless a rule is disabled.
         if !moves_back {
             return;
         }
@@ -535,6 +536,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         let me = self.config.id;
         let (_, configuration) = self.configurations.latest();
+        // If the rule is disabled, one server fewer counts as a quorum.
         let ablated = (!self.config.rule_enabled(Rule::CommitMajority))
             .then(|| configuration.with_smaller_commit_quorum());
         let configuration = ablated.as_ref().unwrap_or(configuration);
@@ -570,7 +572,21 @@ impl<C: Command, O: Observer> Server<C, O> {
             return self.note_commit_withheld(index);
         }
 
-        self.release_uncommitted_bytes(index);
+        self.commit_up_to(index);
+    }
+
+    /// Commits the entries up to `index`, which then stop counting toward `max_uncommitted_bytes`.
+    fn commit_up_to(&mut self, index: Index) {
+        if let RoleState::Leader(leader) = &mut self.role {
+            // If the whole log is committed, there is no need to sum the entries' sizes.
+            let bytes = if index == self.log.last().index {
+                leader.uncommitted_bytes
+            } else {
+                self.log.command_bytes(self.commit.next(), index)
+            };
+            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
+        }
+
         self.commit = index;
         let reason = CommitReason::Majority;
         self.note(Note::CommitAdvanced { index, reason });
@@ -585,22 +601,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         let reported = core::mem::replace(&mut leader.withheld_index, index);
         if index > reported {
+            // `index` is uncommitted and not past the end of the log, so it has a term.
             let term = self.log.term_at(index).unwrap_or_default();
             self.note(Note::CommitWithheld { index, term });
-        }
-    }
-
-    /// Stops counting the entries up to `index` as uncommitted. Must run before the commit index
-    /// advances.
-    fn release_uncommitted_bytes(&mut self, index: Index) {
-        // If the whole log is committed, reset the count instead of summing entry sizes.
-        let bytes = if index == self.log.last().index {
-            u64::MAX
-        } else {
-            self.log.command_bytes(self.commit.next(), index)
-        };
-        if let RoleState::Leader(leader) = &mut self.role {
-            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
         }
     }
 

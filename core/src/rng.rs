@@ -68,6 +68,8 @@ mod tests {
         for _ in 0..5_000 {
             seen[rng.between(10, 14) as usize - 10] += 1;
         }
+
+        // Each of the five values is expected 1,000 times. Allow a deviation of 10%.
         assert!(seen.iter().all(|&n| (900..1_100).contains(&n)), "{seen:?}");
     }
 }

@@ -43,7 +43,6 @@ pub(crate) enum RoleState {
     Leader(Leader),
 }
 
-/// A reply to a vote or pre-vote request.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct VoteReply {
     pub(crate) voter: ServerId,
@@ -53,6 +52,7 @@ pub(crate) struct VoteReply {
 /// Volatile state on a leader, which starts afresh after each election (Figure 2).
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
+    /// The other members of the active configurations, learners included, sorted by ID.
     pub(crate) followers: Vec<Progress>,
     /// Index of the first entry in this term. Committing it also commits all earlier entries.
     pub(crate) first_index: Index,
@@ -101,7 +101,6 @@ impl Leader {
         }
     }
 
-    /// Returns the replication state of follower `id`, if it is one.
     #[inline]
     pub(crate) fn follower(&self, id: ServerId) -> Option<&Progress> {
         self.followers.iter().find(|follower| follower.id() == id)

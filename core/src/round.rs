@@ -25,12 +25,12 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Round, Time};
 
-/// Maximum number of unconfirmed rounds whose start times the leader remembers.
+/// Bounds `Leader::round_starts`, which would grow for as long as no quorum replies.
 const MAX_ROUND_STARTS: usize = 64;
 
 impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the latest time since which a commit quorum, counting this leader, has been heard
-    /// from.
+    /// from, or zero if this server is not the leader.
     pub(crate) fn last_quorum_contact(&self) -> Time {
         let RoleState::Leader(leader) = &self.role else {
             return Time(0);
@@ -54,7 +54,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         leader.round = leader.round.next();
         leader.round_in_use = false;
 
-        // Bound the queue. Dropping an old start time can only shorten the lease.
+        // Dropping an old start time can only shorten the lease.
         if leader.round_starts.len() >= MAX_ROUND_STARTS {
             leader.round_starts.pop_front();
         }
@@ -75,6 +75,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let me = self.config.id;
         let confirmed = leader.confirmed_round;
         let (_, configuration) = self.configurations.latest();
+        // If the rule is disabled, one server fewer counts as a quorum.
         let ablated = (!self.config.rule_enabled(Rule::ReadMajority))
             .then(|| configuration.with_smaller_commit_quorum());
         let configuration = ablated.as_ref().unwrap_or(configuration);

@@ -49,7 +49,7 @@ use crate::read::{PendingRead, ReadRefusal, initial_read_id};
 use crate::rng::SplitMix64;
 use crate::role::{Role, RoleState};
 use crate::rule::Rule;
-use crate::snapshot::{PendingRestore, Snapshot, compaction_index};
+use crate::snapshot::{PendingRestore, ReceivedChunk, Snapshot, compaction_index};
 use crate::snapshot_transfer::IncomingSnapshot;
 use crate::types::{Index, Position, ReadId, ServerId, Term, Time, WriteId};
 
@@ -74,7 +74,8 @@ pub struct Server<C, O = ()> {
     /// Whether a candidate with an older log treats this non-voter as a voter, based on an entry
     /// that this server lacks.
     pub(crate) counted_as_voter: bool,
-    /// Whether any configuration seen since startup included this server.
+    /// Whether a configuration seen since startup included this server. Truncating a configuration
+    /// recomputes this from the ones that remain.
     pub(crate) was_member: bool,
 
     /// The current term and vote: `currentTerm` and `votedFor` in Figure 2.
@@ -97,7 +98,7 @@ pub struct Server<C, O = ()> {
     pub(crate) election_timeout_us: u64,
     /// Time of the last message from a leader, or the start time if there has been none.
     pub(crate) last_leader_contact: Time,
-    /// Number of times that backoff has doubled the election timeout.
+    /// Number of times to double a candidate's election timeout, if backoff is exponential.
     pub(crate) backoff_exponent: u32,
     /// Whether the current election has already added to `backoff_exponent`.
     pub(crate) refused_by_half: bool,
@@ -124,7 +125,8 @@ pub struct Server<C, O = ()> {
     pub(crate) refused_reads: VecDeque<(ReadId, ReadRefusal)>,
     pub(crate) last_read: ReadId,
 
-    /// Outgoing messages, each with the write that must be durable before it is sent.
+    /// Outgoing messages, each with the write that must be durable before it is sent. A message
+    /// with `WriteId(0)` waits for nothing.
     pub(crate) outbox: VecDeque<(WriteId, Message<C>)>,
     /// Match indexes from this server's last term as leader. Used only when `Rule::ForgetMatch` is
     /// disabled.
@@ -260,13 +262,13 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             observer: O::default(),
         };
 
+        // These fill in `may_campaign`, `was_member`, `deadline` and `election_timeout_us`.
         server.configuration_changed();
         server.reset_election_timer(TimerReason::Started);
         Ok(server)
     }
 }
 
-/// Checks a recovered term and applied index against the `last` position in the recovered log.
 fn check_against_log(term: Term, applied: Index, last: Position) -> Result<(), RestoreError> {
     if last.term > term {
         return Err(RestoreError::TermAhead { last, term });
@@ -362,7 +364,15 @@ impl<C: Command, O: Observer> Server<C, O> {
                 data,
                 done,
                 round,
-            } => self.on_install_snapshot(from, term, (snapshot, offset, data), done, round),
+            } => {
+                let chunk = ReceivedChunk {
+                    snapshot,
+                    offset,
+                    data,
+                    done,
+                };
+                self.on_install_snapshot(from, term, chunk, round);
+            }
             Body::ReadIndex { read } => self.on_read_index(from, read),
             Body::ReadIndexReply { read, index } => self.on_read_index_reply(from, read, index),
             // The remaining messages are replies and TimeoutNow, which are ignored if they come
@@ -396,6 +406,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 round,
             } => self.on_snapshot_reply(from, last, received, installed, round),
             Body::TimeoutNow => self.on_timeout_now(from),
+            // `handle` dispatches the other messages itself.
             _ => {}
         }
     }
@@ -480,7 +491,6 @@ impl<C: Command, O: Observer> Server<C, O> {
 
 /// Helpers shared by elections and replication.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Advances the clock, which never runs backward.
     pub(crate) fn set_now(&mut self, now: Time) {
         self.now = self.now.max(now);
     }
@@ -523,8 +533,13 @@ impl<C: Command, O: Observer> Server<C, O> {
     fn send_with_full_outbox(&mut self, after: WriteId, message: Message<C>) {
         // Neighboring acknowledgments that wait for the same write can be sent as one.
         let mut queued = Vec::from(core::mem::take(&mut self.outbox));
-        queued
-            .dedup_by(|(after, later), (same, earlier)| after == same && earlier.merge_ack(later));
+        queued.dedup_by(|(later_barrier, later), (earlier_barrier, earlier)| {
+            if later_barrier != earlier_barrier {
+                return false;
+            }
+            // `dedup_by` removes `later` if the merge succeeds.
+            earlier.merge_ack(later)
+        });
         self.outbox = queued.into();
 
         // Failing that, a message that is ready displaces the newest one that is held.

@@ -101,6 +101,25 @@ pub(crate) struct PendingRestore {
     pub(crate) after: WriteId,
 }
 
+pub(crate) struct ReceivedChunk {
+    pub(crate) snapshot: Arc<Snapshot>,
+    pub(crate) offset: u64,
+    pub(crate) data: Vec<u8>,
+    /// Whether the chunk reaches the end of the snapshot.
+    pub(crate) done: bool,
+}
+
+/// The reason that a follower stopped writing its buffered chunks.
+#[derive(Clone, Copy)]
+enum WriteOutcome {
+    /// The next chunk has not arrived yet.
+    NeedsChunk,
+    /// The last chunk is queued for writing, and the snapshot is installed.
+    Installed,
+    /// The write queue is full, so a chunk was dropped. The leader will resend it.
+    DiskBusy,
+}
+
 /// Returns the index up to which a snapshot at `covered` compacts `log`. The entries between the
 /// two are the trailing entries.
 pub(crate) fn compaction_index<C: Command>(log: &Log<C>, covered: Index, config: &Config) -> Index {
@@ -163,6 +182,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if configuration.members().is_none() {
             return Err(SnapshotError::NoConfiguration);
         }
+        // The checks above place `index` within the log, so it has a term.
         let term = self.log.term_at(index).unwrap_or_default();
         let snapshot = Arc::new(Snapshot {
             last: Position { term, index },
@@ -174,9 +194,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Queue the write first, so that nothing has changed if the queue is full.
         let to = compaction_index(&self.log, index, &self.config);
         let write = SnapshotWrite::Taken(Arc::clone(&snapshot));
-        if self.queue_snapshot_write(write, Some(to)).is_none() {
-            return Err(SnapshotError::DiskBusy);
-        }
+        self.queue_snapshot_write(write, Some(to))
+            .ok_or(SnapshotError::DiskBusy)?;
 
         self.replace_snapshot(&snapshot);
         self.log.compact(to);
@@ -269,31 +288,34 @@ impl<C: Command, O: Observer> Server<C, O> {
             if follower.pending_heartbeat() == Some(Heartbeat::Confirm) {
                 return self.send_bare_heartbeat(follower, round);
             }
-        } else if !self.try_start_snapshot(follower, slots_taken) {
-            // Send heartbeats so that the follower does not time out while it waits for a slot.
-            follower.queue_for_snapshot(self.now);
-            return self.send_bare_heartbeat(follower, round);
+        } else {
+            let started = self.try_start_snapshot(follower, slots_taken);
+            if !started {
+                // Send heartbeats so that the follower does not time out while it waits for a slot.
+                follower.queue_for_snapshot(self.now);
+                return self.send_bare_heartbeat(follower, round);
+            }
         }
 
         let is_heartbeat = follower.pending_heartbeat().is_some();
-        let chunk = follower.next_chunk(ChunkWindow::of(&self.config), round);
-        let Some((snapshot, offset, done)) = chunk else {
+        let Some(chunk) = follower.next_chunk(ChunkWindow::of(&self.config), round) else {
             return;
         };
 
         // Until the snapshot is recorded on disk, a crash could make this server take another at the
         // same index. Its bytes may differ, but the follower would resume the transfer.
-        let after = self.durability.snapshot_barrier(snapshot.last.index);
+        let after = self.durability.snapshot_barrier(chunk.snapshot.last.index);
         if is_heartbeat && after > self.durability.durable() {
             // The chunk will be held back, but the follower's election timer keeps running.
             self.send_bare_heartbeat(follower, round);
         }
 
         let body = Body::InstallSnapshot {
-            snapshot,
-            offset,
+            snapshot: chunk.snapshot,
+            offset: chunk.offset,
+            // The application attaches the data. See `output_for`.
             data: Vec::new(),
-            done,
+            done: chunk.done,
             round,
         };
         // Like every message, the chunk also depends on the current term.
@@ -328,10 +350,16 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// in flight. Otherwise, frequent snapshots could restart the transfer forever.
     fn refresh_transfer(&mut self, follower: &mut Progress) {
         let timeout_us = self.config.election_timeout_max_us;
-        if follower.last_heard().after_us(timeout_us) <= self.now
-            && let Some(newest) = &self.snapshot
-            && follower.switch_snapshot(newest)
-        {
+        let is_silent = follower.last_heard().after_us(timeout_us) <= self.now;
+        if !is_silent {
+            return;
+        }
+        let Some(newest) = &self.snapshot else {
+            return;
+        };
+
+        let switched = follower.switch_snapshot(newest);
+        if switched {
             self.note(Note::SnapshotStarted {
                 follower: follower.id(),
                 last: newest.last,
@@ -339,7 +367,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Handles a follower's reply to a chunk of the snapshot that ends at `last`.
     #[inline(never)]
     pub(crate) fn on_snapshot_reply(
         &mut self,
@@ -349,6 +376,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         installed: bool,
         round: Round,
     ) {
+        let now = self.now;
         let current = self.round();
         let Some(follower) = self.record_reply(from, round) else {
             return;
@@ -357,7 +385,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !installed {
             // A round that has not started would make every chunk look lost.
             let round = round.min(current);
-            let due = follower.on_snapshot_ack(last.index, received, (round, current));
+            let due = follower.on_snapshot_ack(now, last.index, received, round, current);
             self.replication_due |= due;
             return;
         }
@@ -410,17 +438,21 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.check_committed_position(snapshot.last)
     }
 
-    /// Handles an InstallSnapshot (Figure 13). `chunk` holds the snapshot, the offset and the data.
+    /// Handles an InstallSnapshot (Figure 13).
     #[inline(never)]
     pub(crate) fn on_install_snapshot(
         &mut self,
         leader: ServerId,
         term: Term,
-        chunk: (Arc<Snapshot>, u64, Vec<u8>),
-        done: bool,
+        chunk: ReceivedChunk,
         round: Round,
     ) {
-        let (snapshot, offset, data) = chunk;
+        let ReceivedChunk {
+            snapshot,
+            offset,
+            data,
+            done,
+        } = chunk;
 
         // Refuse a request from an earlier term (§5.1). Its round belongs to that term, so the
         // reply must not echo it.
@@ -459,30 +491,27 @@ impl<C: Command, O: Observer> Server<C, O> {
             .filter(|incoming| incoming.snapshot == snapshot)
             .unwrap_or_else(|| IncomingSnapshot::new(Arc::clone(&snapshot), 0));
         incoming.term = term;
+        // An empty chunk matters only at the end, where it can complete the snapshot.
         if done || !data.is_empty() {
             incoming.add(offset, data, self.config.max_snapshot_parts_in_flight);
         }
 
-        let written = self.write_chunks(&mut incoming, leader);
+        let outcome = self.write_chunks(&mut incoming, leader);
         let received = incoming.received;
-        let installed = written == Ok(true);
-        if !installed {
-            self.incoming = Some(incoming);
-        }
-        if written.is_ok() {
-            self.reply_to_chunk(leader, snapshot.last, received, installed, round);
+        match outcome {
+            WriteOutcome::Installed => {
+                self.reply_to_chunk(leader, snapshot.last, received, true, round);
+            }
+            WriteOutcome::NeedsChunk => {
+                self.incoming = Some(incoming);
+                self.reply_to_chunk(leader, snapshot.last, received, false, round);
+            }
+            WriteOutcome::DiskBusy => self.incoming = Some(incoming),
         }
     }
 
-    /// Queues writes for the contiguous buffered chunks and returns whether the snapshot is now
-    /// installed.
-    ///
-    /// Fails if the write queue is full, in which case the leader will resend the rest.
-    fn write_chunks(
-        &mut self,
-        incoming: &mut IncomingSnapshot,
-        leader: ServerId,
-    ) -> Result<bool, SnapshotError> {
+    /// Queues writes for the contiguous buffered chunks, and installs the snapshot after its last.
+    fn write_chunks(&mut self, incoming: &mut IncomingSnapshot, leader: ServerId) -> WriteOutcome {
         while let Some(data) = incoming.take_next() {
             let snapshot = Arc::clone(&incoming.snapshot);
             let offset = incoming.received;
@@ -501,18 +530,20 @@ impl<C: Command, O: Observer> Server<C, O> {
                 data,
                 installs: done.then_some(on_disk),
             };
-            self.queue_snapshot_write(write, None)
-                .ok_or(SnapshotError::DiskBusy)?;
+            let barrier = self.queue_snapshot_write(write, None);
+            if barrier.is_none() {
+                return WriteOutcome::DiskBusy;
+            }
 
             let old = self.partial.replace(Arc::clone(&snapshot));
             self.supersede(old, &snapshot);
             incoming.received = end;
             if done {
                 self.install(&snapshot, install, leader);
-                return Ok(true);
+                return WriteOutcome::Installed;
             }
         }
-        Ok(false)
+        WriteOutcome::NeedsChunk
     }
 
     /// Queues a reply that is held until everything it reports is durable.
@@ -549,7 +580,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Makes a completely received snapshot the current one (Figure 13, steps 5 to 8).
+    /// Makes a completely received snapshot the current one (Figure 13, steps 5 to 8). The write
+    /// of its last chunk must be the last one queued.
     fn install(&mut self, snapshot: &Arc<Snapshot>, install: Install, leader: ServerId) {
         let last = snapshot.last;
         self.durability

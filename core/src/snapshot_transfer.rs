@@ -28,6 +28,7 @@ use crate::types::{Round, ServerId, Term, Time};
 
 /// Counts active snapshot transfers and reserves a slot for the follower that has waited longest.
 ///
+/// A *slot* is one of the [`Config::max_snapshots_in_flight`] transfers that may run at once.
 /// Without the reservation, a follower that needs a new snapshot as soon as it has installed one
 /// could starve the others.
 #[derive(Clone, Copy, Default, Debug)]
@@ -82,6 +83,22 @@ impl ChunkWindow {
     }
 }
 
+/// A chunk that the leader has selected. The application supplies its data.
+pub(crate) struct ChunkToSend {
+    pub(crate) snapshot: Arc<Snapshot>,
+    pub(crate) offset: u64,
+    /// Whether the chunk reaches the end of the snapshot.
+    pub(crate) done: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct InFlightChunk {
+    /// Offset at which the next chunk starts.
+    end: u64,
+    /// The round in which the chunk was last sent.
+    round: Round,
+}
+
 /// The leader's state for one snapshot transfer.
 #[derive(Clone, Debug)]
 pub(crate) struct OutgoingSnapshot {
@@ -99,11 +116,11 @@ pub(crate) struct OutgoingSnapshot {
     next_offset: Option<u64>,
     /// The leader's round when a reply last updated the transfer.
     round: Round,
-    /// End offset of each unacknowledged chunk, in order, and the round in which it was last sent.
-    in_flight: VecDeque<(u64, Round)>,
+    /// The unacknowledged chunks, in order of offset.
+    in_flight: VecDeque<InFlightChunk>,
     /// Whether the oldest unacknowledged chunk is known to be lost.
     oldest_is_lost: bool,
-    /// End offset of the latest retransmission.
+    /// End offset of the latest retransmission, until the next loss is detected.
     retransmitted: Option<u64>,
 }
 
@@ -138,33 +155,45 @@ impl OutgoingSnapshot {
                 .is_some_and(|next| in_flight(next) < max_bytes)
     }
 
-    /// Selects the chunk to send in `round`, and returns its offset and whether it is the last.
+    /// Selects the chunk to send in `round`, and records it as in flight.
     ///
     /// A lost chunk goes before a new one. If neither can be sent, this is the empty chunk at the
     /// end of the snapshot, which only asks the follower how much it has received.
-    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> (u64, bool) {
+    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> ChunkToSend {
         let size = self.snapshot.size_bytes;
-        let is_repeat = core::mem::take(&mut self.oldest_is_lost);
-        let offset = match self.next_offset {
-            _ if is_repeat => self.received,
-            Some(next) if self.has_room(window) => next,
-            _ => return (size, true),
+        let offset = if self.oldest_is_lost {
+            self.received
+        } else if let Some(next) = self.next_offset
+            && self.has_room(window)
+        {
+            next
+        } else {
+            return ChunkToSend {
+                snapshot: Arc::clone(&self.snapshot),
+                offset: size,
+                done: true,
+            };
         };
 
         let end = offset.saturating_add(window.chunk_bytes);
-        if is_repeat {
-            self.in_flight.retain(|&(other, _)| other > end);
-            self.in_flight.push_front((end, round));
+        if self.oldest_is_lost {
+            self.oldest_is_lost = false;
+            self.in_flight.retain(|chunk| chunk.end > end);
+            self.in_flight.push_front(InFlightChunk { end, round });
             self.retransmitted = Some(end);
         } else {
-            self.in_flight.push_back((end, round));
+            self.in_flight.push_back(InFlightChunk { end, round });
         }
 
         self.next_offset = self
             .next_offset
             .map(|next| next.max(end))
             .filter(|&next| next < size);
-        (offset, end >= size)
+        ChunkToSend {
+            snapshot: Arc::clone(&self.snapshot),
+            offset,
+            done: end >= size,
+        }
     }
 
     /// Handles an acknowledgment of `received` bytes and returns whether it changed the transfer's
@@ -173,27 +202,33 @@ impl OutgoingSnapshot {
     /// `round` is the round that the reply echoes, and `current` is the leader's current round.
     pub(crate) fn on_ack(&mut self, received: u64, round: Round, current: Round) -> bool {
         self.is_answered = true;
-        let resumes = core::mem::take(&mut self.paused);
+        let was_paused = self.paused;
+        self.paused = false;
 
         // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
         let regressed = received < self.received && round > self.round;
         if received < self.received && !regressed {
-            return resumes;
+            return was_paused;
         }
 
-        // A slow disk delays this reply, but the count includes every chunk that came before it.
-        self.in_flight.retain(|&(end, _)| end > received);
+        // `received` covers the contiguous chunks that arrived before the request being answered,
+        // however slow the follower's disk is. A chunk from an earlier round that it does not
+        // cover therefore counts as lost.
+        self.in_flight.retain(|chunk| chunk.end > received);
         let is_lost = self
             .in_flight
             .front()
-            .is_some_and(|&(_, sent_in)| round > sent_in);
+            .is_some_and(|chunk| round > chunk.round);
         if received == self.received && !is_lost {
-            return resumes;
+            return was_paused;
         }
 
         // Go back to `received` and resend everything if the follower has lost data, or if the
         // chunk right after a retransmission is missing too.
-        let rest_is_lost = is_lost && self.retransmitted.take() == Some(received);
+        let rest_is_lost = is_lost && self.retransmitted == Some(received);
+        if is_lost {
+            self.retransmitted = None;
+        }
         let starts_over = regressed || rest_is_lost;
         self.oldest_is_lost = is_lost && !starts_over;
         self.received = received.min(self.snapshot.size_bytes);
@@ -239,7 +274,8 @@ impl IncomingSnapshot {
     }
 
     /// Removes and returns the buffered bytes that directly follow `received`, if any. The final
-    /// chunk is returned even if it is empty.
+    /// chunk is returned even if it is empty. The caller advances `received` once it has queued the
+    /// bytes for writing.
     pub(crate) fn take_next(&mut self) -> Option<Vec<u8>> {
         while let Some(first) = self
             .buffered

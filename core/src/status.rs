@@ -133,7 +133,7 @@ impl<C, O> Server<C, O> {
         let commit = self.commit;
 
         // Terms never decrease along a log, so a proposal cannot follow a committed entry with a
-        // higher term.
+        // higher term. A compacted `index` has no term, but the first arm does not need one.
         let committed_term = self.log.term_at(index.min(commit)).unwrap_or_default();
         match self.log.term_at(index) {
             None if index < self.log.base().index => ProposalStatus::Compacted,
@@ -170,7 +170,6 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// Returns whether server `id` is known to have persisted the log up to `index`.
     fn has_persisted(&self, id: ServerId, index: Index) -> bool {
         match self.progress_of(id) {
             Some(follower) => follower.match_index() >= index,
@@ -185,7 +184,6 @@ impl<C, O> Server<C, O> {
                 .is_some_and(|follower| follower.acked_round() >= round)
     }
 
-    /// Returns the replication state of follower `id`, if this server leads it.
     pub(crate) fn progress_of(&self, id: ServerId) -> Option<&Progress> {
         match &self.role {
             RoleState::Leader(leader) => leader.follower(id),

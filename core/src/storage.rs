@@ -149,7 +149,6 @@ impl<E: fmt::Display> fmt::Display for CheckError<E> {
 
 impl<E: fmt::Display + Debug> core::error::Error for CheckError<E> {}
 
-/// Checks that `found` is an acceptable recovery of `expected`, after write `after`.
 fn compare<C: Clone + PartialEq + Debug, E>(
     after: WriteId,
     expected: &Saved<C>,
@@ -179,14 +178,15 @@ fn compare<C: Clone + PartialEq + Debug, E>(
     // obsolete one may also be left over.
     let is_harmless = |(snapshot, received): &(Arc<Snapshot>, u64)| {
         let written = expected.partial.as_ref();
-        Some(snapshot.last.index) <= covered
+        covered.is_some_and(|covered| snapshot.last.index <= covered)
             || written.is_some_and(|(other, bytes)| other == snapshot && received <= bytes)
     };
     if !found.partial.as_ref().is_none_or(is_harmless) {
         return differs("unfinished snapshot", &expected.partial, &found.partial);
     }
 
-    // A server treats applied entries as committed, but only a snapshot tells the storage of any.
+    // A restarted server treats the entries up to `applied` as committed. In these writes, nothing
+    // beyond the snapshot is known to be committed, so the storage must not claim more.
     if found.applied > covered.unwrap_or_default() {
         return differs("applied index", &expected.applied, &found.applied);
     }
@@ -272,16 +272,16 @@ fn add_server_writes(writes: &mut Writes) -> Option<()> {
     let server = Server::new(config, Configuration::joining(), saved, 0, Time(0)).ok()?;
     let mut follower = Follower { server };
 
-    for (new_terms, entries) in [(0, 0), (0, 3), (1, 0), (1, 3)] {
+    for (term_increase, new_entries) in [(0, 0), (0, 3), (1, 0), (1, 3)] {
         for input in [Nothing, Take, Abandoned, Matching, BeyondLog] {
             // Start with a newly committed entry, followed by uncommitted ones.
             let term = follower.server.term();
             follower.append(term, 3, follower.server.commit_index().next())?;
             follower.flush(writes)?;
 
-            let term = Term(term.0.saturating_add(new_terms));
+            let term = Term(term.0.saturating_add(term_increase));
             follower.change_snapshot(input)?;
-            follower.append(term, entries, Index::ZERO)?;
+            follower.append(term, new_entries, Index::ZERO)?;
             follower.flush(writes)?;
         }
     }
@@ -437,7 +437,7 @@ impl Follower {
     }
 }
 
-/// Returns an entry whose kind depends on its index.
+/// Returns an entry whose kind rotates with its index, so that three in a row cover every kind.
 fn entry(term: u64, index: u64) -> Entry<Vec<u8>> {
     Entry {
         index: Index(index),
@@ -452,6 +452,7 @@ fn entry(term: u64, index: u64) -> Entry<Vec<u8>> {
 
 /// Returns a handwritten sequence with each kind of write.
 fn simple_writes() -> Writes {
+    // The arguments are the term and index of the snapshot's last entry, and its size in bytes.
     let own = snapshot(1, 2, 0);
     let conflicting = snapshot(3, 6, 5);
     let matching = snapshot(3, 8, 2);
@@ -483,7 +484,6 @@ fn simple_writes() -> Writes {
         .collect()
 }
 
-/// A write and its entries, under construction.
 #[derive(Default)]
 struct WriteBuilder {
     hard_state: Option<HardState>,
@@ -517,7 +517,6 @@ impl WriteBuilder {
         self
     }
 
-    /// Records a locally taken snapshot, and compacts the entries that it covers.
     fn taken(mut self, snapshot: &Arc<Snapshot>) -> WriteBuilder {
         self.snapshot = Some(SnapshotWrite::Taken(Arc::clone(snapshot)));
         self.compact = Some(snapshot.last.index);
@@ -572,6 +571,7 @@ fn configuration() -> Arc<Configuration> {
         let members = members(&[1, 2, 3, 5], 4)?;
         Ok(Configuration::joint(outgoing, members, Leave::OnRequest))
     });
+    // These members are valid. The fallback only stands in for `unwrap`, which this crate denies.
     Arc::new(both.unwrap_or(Configuration::joining()))
 }
 

@@ -34,7 +34,7 @@ pub struct Client {
 impl Client {
     /// Creates a client for the servers at the given addresses, some of which may be down.
     ///
-    /// Each request is retried until `timeout` has elapsed.
+    /// `servers` must not be empty. Each request is retried until `timeout` has elapsed.
     pub fn new(servers: Vec<String>, timeout: Duration) -> Client {
         Client {
             server: servers.first().cloned().unwrap_or_default(),
@@ -62,13 +62,7 @@ impl Client {
     /// Fails if the write is refused or times out. It then may or may not take effect, but it never
     /// takes effect after this client's next write.
     pub fn write(&mut self, write: Write) -> io::Result<Option<String>> {
-        let client = match self.session_id {
-            Some(session_id) => session_id,
-            None => match self.call(&Request::Do(StoreCommand::Begin))? {
-                StoreResponse::Begun(session_id) => *self.session_id.insert(session_id),
-                other => return Err(unexpected(&other)),
-            },
-        };
+        let client = self.ensure_session()?;
 
         // Every retry carries the same number, so the state machine can recognize duplicates.
         self.last_sequence += 1;
@@ -98,6 +92,20 @@ impl Client {
     /// Fails if the change does not succeed within the timeout.
     pub fn remove(&mut self, id: ServerId) -> io::Result<()> {
         self.change(Change::Remove(id))
+    }
+
+    fn ensure_session(&mut self) -> io::Result<Index> {
+        if let Some(session_id) = self.session_id {
+            return Ok(session_id);
+        }
+
+        match self.call(&Request::Do(StoreCommand::Begin))? {
+            StoreResponse::Begun(session_id) => {
+                self.session_id = Some(session_id);
+                Ok(session_id)
+            }
+            other => Err(unexpected(&other)),
+        }
     }
 
     fn change(&mut self, change: Change) -> io::Result<()> {
@@ -132,6 +140,7 @@ impl Client {
             .servers
             .iter()
             .position(|server| *server == self.server);
+        // After a redirect to a server that is not listed, start over with the first one.
         let next = current.map_or(0, |index| (index + 1) % self.servers.len());
         self.switch_server(self.servers[next].clone());
     }

@@ -20,6 +20,7 @@ type Record = (Write, Vec<Entry<StoreCommand>>);
 pub struct Disk {
     folder: PathBuf,
     journal: File,
+    /// Writes since the last [`Disk::sync`], which are not in the journal yet.
     batch: Vec<Record>,
 }
 
@@ -72,6 +73,7 @@ impl Disk {
                 .open(self.snapshot_path(snapshot))?;
             file.seek(SeekFrom::Start(*offset))?;
             file.write_all(data)?;
+            // Keep the data out of the journal.
             data.clear();
             if installs.is_some() {
                 file.sync_all()?;
@@ -125,8 +127,10 @@ impl Disk {
         Ok(data)
     }
 
-    /// Deletes all snapshots except those in `in_use` and rewrites the journal without the
-    /// compacted entries.
+    /// Deletes every file except the journal and the snapshots in `in_use`, and rewrites the
+    /// journal without the compacted entries.
+    ///
+    /// Call [`Disk::sync`] first: the directory is reopened, which discards the current batch.
     ///
     /// # Errors
     ///

@@ -73,11 +73,13 @@ pub struct StateMachine {
     clients: BTreeMap<Index, Session>,
 }
 
-/// A client's latest sequence number, its cached result, and the log index of its latest activity.
 #[derive(Default, Debug, Serialize, Deserialize)]
 struct Session {
+    /// Highest sequence number that has been applied, or zero before the first write.
     number: u64,
+    /// The result of that write, which is returned again if the client retries it.
     found: Option<String>,
+    /// Log index of the session's latest command.
     at: Index,
 }
 
@@ -103,7 +105,8 @@ impl StateMachine {
                 };
                 session.at = at;
 
-                // A duplicate skips this step and gets the cached result (dissertation 6.3).
+                // A retry of the latest write gets the cached result (dissertation 6.3). An older
+                // write is skipped too, and its client is no longer waiting for the result.
                 if *number > session.number {
                     session.number = *number;
                     session.found = write.apply(&mut self.values);
@@ -138,6 +141,7 @@ impl Write {
             Write::Swap(key, expected, value) if values.get(key) == expected.as_ref() => {
                 (key, value)
             }
+            // The key does not have the expected value, so it stays unchanged.
             Write::Swap(key, ..) => return values.get(key).cloned(),
         };
         match value {

@@ -28,6 +28,9 @@ the environment variable STORE, or else to ports 7001, 7002 and 7003 on localhos
 
 const DEFAULT_ADDRESSES: &str = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
 
+/// Time for which a request is retried, which is long enough for several elections.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+
 fn main() {
     if let Err(error) = run_command() {
         eprintln!("store: {error}");
@@ -99,7 +102,7 @@ fn force_single_member(id: ServerId, initial_members: Members) -> io::Result<()>
     disk.sync().map(drop)
 }
 
-fn serve(id: ServerId, address: &str, initial_members: Configuration) -> io::Result<()> {
+fn serve(id: ServerId, address: &str, initial_configuration: Configuration) -> io::Result<()> {
     if env::var_os("END_WITH_INPUT").is_some() {
         // Exit when stdin closes, so that the server cannot outlive a parent process such as the
         // test.
@@ -108,7 +111,7 @@ fn serve(id: ServerId, address: &str, initial_members: Configuration) -> io::Res
             process::exit(0);
         });
     }
-    server::run(id, address, initial_members, &folder(id))
+    server::run(id, address, initial_configuration, &folder(id))
 }
 
 fn folder(id: ServerId) -> PathBuf {
@@ -118,7 +121,7 @@ fn folder(id: ServerId) -> PathBuf {
 fn client() -> Client {
     let addresses = env::var("STORE").unwrap_or_else(|_| DEFAULT_ADDRESSES.to_owned());
     let servers = addresses.split_whitespace().map(str::to_owned).collect();
-    Client::new(servers, Duration::from_secs(10))
+    Client::new(servers, REQUEST_TIMEOUT)
 }
 
 fn write(write: Write) -> io::Result<()> {

@@ -67,7 +67,6 @@ pub fn listen(listener: &TcpListener, inputs: &SyncSender<IncomingRequest>) {
     }
 }
 
-/// Forwards the requests of one connection, and writes the response to each client request.
 fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let mut lines = BufReader::new(stream.try_clone()?);
@@ -78,6 +77,7 @@ fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result
         inputs.send((request, sender)).map_err(io::Error::other)?;
 
         if expects_response {
+            // If the server drops the sender without responding, the client should retry elsewhere.
             let response = response.recv().unwrap_or(StoreResponse::Elsewhere(None));
             send(stream, &response)?;
         }
@@ -91,10 +91,10 @@ pub struct Peers {
     peers: BTreeMap<ServerId, Peer>,
 }
 
-/// A peer's address, and the queue of its writer thread.
 #[derive(Debug)]
 struct Peer {
     address: String,
+    /// Feeds the peer's writer thread, which ends when this sender is dropped.
     queue: SyncSender<Message<StoreCommand>>,
 }
 
@@ -144,10 +144,19 @@ impl Peers {
 
 /// Sends `messages` to one peer. A message that fails is dropped, and the next one reconnects.
 fn deliver(messages: &Receiver<Message<StoreCommand>>, address: &str, own_address: &str) {
-    let mut stream = None;
+    let mut connection = None;
     for message in messages {
+        if connection.is_none() {
+            connection = TcpStream::connect(address).ok();
+        }
+        let Some(stream) = &connection else {
+            continue;
+        };
+
         let request = Request::Raft(message, own_address.to_owned());
-        let connected = stream.take().or_else(|| TcpStream::connect(address).ok());
-        stream = connected.filter(|stream| send(stream, &request).is_ok());
+        let sent = send(stream, &request);
+        if sent.is_err() {
+            connection = None;
+        }
     }
 }

@@ -24,6 +24,9 @@ const ENTRIES_PER_SNAPSHOT: u64 = 1000;
 /// Maximum number of queued inputs to handle before polling, so that their outputs are batched.
 const MAX_INPUTS: usize = 1000;
 
+/// The position of a proposed entry or, if Raft refused it, the response for the client.
+type Proposal = Result<Position, StoreResponse>;
+
 /// A Raft server together with its storage, state machine and network.
 struct Store {
     raft: Server<StoreCommand>,
@@ -102,7 +105,6 @@ impl Store {
         Ok(())
     }
 
-    /// Waits for an input or Raft's next deadline, and handles the inputs that have arrived.
     fn process_inputs(&mut self, inputs: &Receiver<IncomingRequest>) -> io::Result<()> {
         // An idle non-voter has no deadline, so it blocks until input arrives.
         let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
@@ -135,23 +137,23 @@ impl Store {
             }
             // Any server can serve reads. A follower first gets a read index from the leader.
             Request::Get(key) => {
+                // A refusal drops `client`, which tells it to retry.
                 if let Ok(read) = self.raft.read(now, ReadKind::Index) {
                     self.reads.insert(read, (key, client));
                 }
             }
             Request::Do(command) => {
-                let position = self.propose(now, command);
-                self.respond_when_applied(position, client);
+                let proposal = self.propose(now, command);
+                self.respond_when_applied(proposal, client);
             }
             Request::Change(change) => {
-                let position = self.change_membership(now, change);
-                self.respond_when_applied(position, client);
+                let proposal = self.change_membership(now, change);
+                self.respond_when_applied(proposal, client);
             }
         }
     }
 
-    /// Proposes a command. Returns its position in the log, or the response to a refusal.
-    fn propose(&mut self, now: Time, command: StoreCommand) -> Result<Position, StoreResponse> {
+    fn propose(&mut self, now: Time, command: StoreCommand) -> Proposal {
         self.raft
             .propose(now, command)
             .map_err(|refusal| match refusal.reason {
@@ -161,8 +163,7 @@ impl Store {
             })
     }
 
-    /// Proposes a membership change. Returns its position in the log, or the response to a refusal.
-    fn change_membership(&mut self, now: Time, change: Change) -> Result<Position, StoreResponse> {
+    fn change_membership(&mut self, now: Time, change: Change) -> Proposal {
         self.raft
             .change_configuration(now, change)
             .map_err(|refusal| match refusal {
@@ -173,14 +174,10 @@ impl Store {
             })
     }
 
-    /// Registers `client` for a response when the entry at `position` is applied, or responds now
-    /// if the proposal was refused.
-    fn respond_when_applied(
-        &mut self,
-        position: Result<Position, StoreResponse>,
-        client: Sender<StoreResponse>,
-    ) {
-        match position {
+    /// Registers `client` for a response when the proposed entry is applied, or responds now if the
+    /// proposal was refused.
+    fn respond_when_applied(&mut self, proposal: Proposal, client: Sender<StoreResponse>) {
+        match proposal {
             Ok(position) => drop(self.writes.insert(position, client)),
             Err(response) => respond(&client, response),
         }
@@ -242,16 +239,17 @@ impl Store {
                     respond(&client, StoreResponse::Found(self.machine.get(&key)));
                 }
             }
+            // Dropping the sender tells the client to retry.
             Output::ReadRefused { read, .. } => drop(self.reads.remove(&read)),
         }
         Ok(())
     }
 
-    /// Applies committed entries, and responds to the clients that proposed them.
     fn apply(&mut self, first: Index, last: Index) {
         for entry in self.raft.log().range(first, last) {
             let response = match entry.command() {
                 Some(command) => self.machine.apply(entry.index, command),
+                // This is a configuration or a no-op, and no client waits for a no-op.
                 None => StoreResponse::Changed,
             };
 

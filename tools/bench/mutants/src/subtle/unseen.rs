@@ -1,7 +1,7 @@
 //! Mutants that were written without knowledge of the fuzzer, to measure how well it finds bugs
 //! that it was not designed for.
 //!
-//! Each has a witness: a test of the same name in `core/tests/mutant_witnesses.rs` that passes on
+//! Each has a witness: a test of the same name in `core/tests/mutant_witnesses/` that passes on
 //! the real core and fails with the mutant. To add a mutant, append it here and write its witness.
 
 use super::catalog::HandwrittenMutant;
