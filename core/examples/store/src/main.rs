@@ -56,9 +56,9 @@ fn run_command() -> io::Result<()> {
             force_single_member(parse_id(id)?, initial_members(addresses)?)
         }
         ["join", id, address] => serve(parse_id(id)?, address, Configuration::joining()),
-        ["add", id, address] => client().add(parse_id(id)?, address),
-        ["remove", id] => client().remove(parse_id(id)?),
-        ["get", key] => client().get(key).map(print),
+        ["add", id, address] => client()?.add(parse_id(id)?, address),
+        ["remove", id] => client()?.remove(parse_id(id)?),
+        ["get", key] => client()?.get(key).map(print),
         ["set", key] => write(Write::Set(key.into(), None)),
         ["set", key, value] => write(Write::Set(key.into(), Some(value.into()))),
         ["swap", key, old, new] => {
@@ -118,14 +118,17 @@ fn folder(id: ServerId) -> PathBuf {
     PathBuf::from(format!("server-{id}"))
 }
 
-fn client() -> Client {
+fn client() -> io::Result<Client> {
     let addresses = env::var("STORE").unwrap_or_else(|_| DEFAULT_ADDRESSES.to_owned());
-    let servers = addresses.split_whitespace().map(str::to_owned).collect();
-    Client::new(servers, REQUEST_TIMEOUT)
+    let servers: Vec<String> = addresses.split_whitespace().map(str::to_owned).collect();
+    if servers.is_empty() {
+        return Err(io::Error::other("STORE contains no address"));
+    }
+    Ok(Client::new(servers, REQUEST_TIMEOUT))
 }
 
 fn write(write: Write) -> io::Result<()> {
-    client()
+    client()?
         .write(write)
         .map(|before| println!("was {}", display_value(before)))
 }

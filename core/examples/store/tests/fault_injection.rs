@@ -31,6 +31,18 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const TICKS_PER_KEY: u64 = 4000;
 
 #[test]
+fn an_empty_list_of_addresses_is_an_error() {
+    let output = Command::new(env!("CARGO_BIN_EXE_store"))
+        .args(["get", "x"])
+        .env("STORE", " ")
+        .output()
+        .expect("the command runs");
+
+    assert_eq!(output.status.code(), Some(1));
+    assert_eq!(output.stderr, b"store: STORE contains no address\n");
+}
+
+#[test]
 fn history_is_linearizable_under_crashes_pauses_and_replacements() {
     let seconds = env::var("STORE_SECONDS").map_or(10, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::start();
