@@ -100,12 +100,13 @@ impl Checks {
         self.safety.acknowledged.is_reported
     }
 
-    /// Returns whether such a command is neither applied nor known to be lost.
+    /// Returns whether an acknowledged command is neither applied nor known to be lost.
     pub fn awaits_acknowledged_command(&self) -> bool {
         self.safety.acknowledged.has_unapplied()
     }
 
-    /// Returns whether the loss of such a command is excused, because a disk has lost durable data.
+    /// Returns whether the loss of an acknowledged command is excused, because a disk has lost
+    /// durable data.
     pub fn waives_acknowledged_commands(&self) -> bool {
         self.safety.waives_acknowledged_commands()
     }
@@ -407,7 +408,8 @@ impl Observer for Checks {
     }
 
     fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {
-        // Only the library knows how long its lease lasts, so such reads are left to Linearizability.
+        // Only the library knows how long its lease lasts, so such reads are left to
+        // Linearizability.
         if !has_leases {
             self.safety.on_external_read(server, sent_before);
         }

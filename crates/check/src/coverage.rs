@@ -124,7 +124,6 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    /// Updates the counters for a completed event.
     pub(crate) fn record_event(&mut self, event: &Event) {
         for &message in &event.sent {
             self.record_message(message, SENT);
@@ -160,7 +159,6 @@ impl Coverage {
         self.counts[row + outcome_index] += 1;
     }
 
-    /// Counts a role change.
     pub(crate) fn record_role_change(&mut self, from: Role, to: Role) {
         self.counts[ROLES_OFFSET + role_index(from) * ROLES.len() + role_index(to)] += 1;
     }

@@ -143,7 +143,10 @@ mod tests {
 
     #[test]
     fn matches_vec_and_clones_are_independent() {
-        for len in [0_usize, 1, 127, 128, 129, 300] {
+        // A value that none of the vectors contains yet.
+        const MARKER: usize = usize::MAX;
+
+        for len in [0, 1, CHUNK_LEN - 1, CHUNK_LEN, CHUNK_LEN + 1, 300] {
             for keep in 0..=len {
                 let mut list = ChunkedVec::default();
                 let mut expected: Vec<usize> = (0..len).collect();
@@ -154,12 +157,12 @@ mod tests {
 
                 list.truncate(keep);
                 expected.truncate(keep);
-                list.push(7);
-                expected.push(7);
+                list.push(MARKER);
+                expected.push(MARKER);
 
                 assert!(list.iter().eq(expected.iter()), "{len} cut to {keep}");
                 assert_eq!(list.len(), expected.len());
-                assert_eq!(list.last(), Some(&7));
+                assert_eq!(list.last(), Some(&MARKER));
                 assert!(before.iter().copied().eq(0..len));
             }
         }

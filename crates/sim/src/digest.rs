@@ -2,13 +2,19 @@
 //!
 //! The hash uses only fixed-width integer arithmetic, so it is the same on every platform.
 
+/// 2^64 divided by the golden ratio, the usual multiplier of Fibonacci hashing.
+const MULTIPLIER: u64 = 0x9E37_79B9_7F4A_7C15;
+
+/// The hash of the empty sequence. Any value would do, but every recorded digest depends on it.
+const INITIAL_HASH: u64 = 0x452F_9E1A_3C6B_07D5;
+
 /// Mixes `word` into `hash`.
 ///
 /// The multiplication spreads every input bit into the high half, and the shift folds it back into
 /// the low half. There is no 128-bit product because WebAssembly has no instruction for one.
 #[inline]
 pub fn mix(hash: u64, word: u64) -> u64 {
-    let product = (hash.rotate_left(29) ^ word).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    let product = (hash.rotate_left(29) ^ word).wrapping_mul(MULTIPLIER);
     product ^ (product >> 32)
 }
 
@@ -34,7 +40,7 @@ impl Default for Digest {
 impl Digest {
     /// Returns the digest of the empty sequence.
     pub fn new() -> Digest {
-        Digest(0x452F_9E1A_3C6B_07D5)
+        Digest(INITIAL_HASH)
     }
 
     /// Appends `word` to the sequence.
@@ -51,7 +57,7 @@ impl Digest {
         }
     }
 
-    /// Appends the length of `text`, and then its bytes as little-endian words.
+    /// Appends `text`. Its length comes first, which separates it from the words that follow.
     pub(crate) fn add_text(&mut self, text: &str) {
         self.add(text.len() as u64);
 

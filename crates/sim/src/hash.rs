@@ -28,6 +28,17 @@ enum Tag {
     Polled = 10,
 }
 
+// Words that tell apart values that could otherwise hash alike, such as the two replies that share
+// the kind `AppendEntriesReply`. Like the tags, they are part of recorded digests.
+const ACCEPTED_WORD: u64 = 1;
+const REJECTED_WORD: u64 = 2;
+const FAILED_WORD: u64 = u64::MAX;
+const EXPIRED_WORD: u64 = 2;
+const NOOP_WORD: u64 = 1;
+
+/// Distinguishes a client from the server with the same number.
+const CLIENT_BIT: u64 = 1 << 32;
+
 /// Hashes a delivered message. Called before the receiver takes ownership of the payload.
 pub(crate) fn add_delivery(digest: &mut Digest, now: Time, message: MessageId, packet: &Packet) {
     digest.add_all(&[now.0, Tag::Delivered as u64]);
@@ -135,7 +146,7 @@ fn server_of(address: Address) -> Option<ServerId> {
 fn add_message(digest: &mut Digest, id: MessageId) {
     let endpoint = |address: Address| match address {
         Address::Server(server) => server.0,
-        Address::Client(client) => u64::from(client.0) | 1 << 32,
+        Address::Client(client) => u64::from(client.0) | CLIENT_BIT,
     };
     digest.add_all(&[endpoint(id.from), endpoint(id.to), id.kind as u64]);
     digest.add_all(&[id.term.0, u64::from(id.number)]);
@@ -143,34 +154,7 @@ fn add_message(digest: &mut Digest, id: MessageId) {
 
 fn add_packet(digest: &mut Digest, packet: &Packet) {
     match packet {
-        Packet::Raft(message) => match &message.body {
-            Body::RequestVote { last, transfer } => {
-                digest.add_all(&[last.term.0, last.index.0, u64::from(*transfer)]);
-            }
-            Body::AppendEntries {
-                previous,
-                entries,
-                commit,
-                round,
-            } => {
-                digest.add_all(&[previous.term.0, previous.index.0, commit.0, round.0]);
-                for entry in entries {
-                    digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
-                }
-            }
-            // These two replies share a message kind, so their first word tells them apart.
-            Body::AppendEntriesAccepted { match_index, round } => {
-                digest.add_all(&[1, match_index.0, round.0]);
-            }
-            Body::AppendEntriesRejected {
-                probed,
-                hint,
-                round,
-            } => {
-                digest.add_all(&[2, probed.0, hint.term.0, hint.index.0, round.0]);
-            }
-            other => add_body(digest, other),
-        },
+        Packet::Raft(message) => add_body(digest, &message.body),
         Packet::Request(request) => match &request.invocation {
             Invocation::Command(command) => digest.add(command.hash()),
             Invocation::Read {
@@ -184,15 +168,15 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
         },
         Packet::Response(response) => {
             digest.add(response.sequence);
-            if let ResponseBody::Value { value, applied } = &response.body {
-                digest.add(applied.0);
-                digest.add_text(value.as_deref().unwrap_or_default());
-            }
-            if let ResponseBody::Done { outcome, .. } = &response.body {
-                add_outcome(digest, outcome);
-            }
-            if response.body == ResponseBody::Failed {
-                digest.add(u64::MAX);
+            match &response.body {
+                ResponseBody::Value { value, applied } => {
+                    digest.add(applied.0);
+                    digest.add_text(value.as_deref().unwrap_or_default());
+                }
+                ResponseBody::Done { outcome, .. } => add_outcome(digest, outcome),
+                ResponseBody::Failed => digest.add(FAILED_WORD),
+                ResponseBody::NotLeader { .. } | ResponseBody::Overwritten | ResponseBody::Busy => {
+                }
             }
         }
         // Only the message kind, which is already hashed, is known. An external message shows in
@@ -209,13 +193,36 @@ fn add_outcome(digest: &mut Digest, outcome: &CommandResult) {
             digest.add(u64::from(value.is_some()));
             digest.add_text(value.as_deref().unwrap_or_default());
         }
-        CommandResult::Expired => digest.add(2),
+        CommandResult::Expired => digest.add(EXPIRED_WORD),
     }
 }
 
-/// Hashes the remaining message bodies, most of which belong to the dissertation's extensions.
 fn add_body(digest: &mut Digest, body: &Body<Command>) {
     match body {
+        Body::RequestVote { last, transfer } => {
+            digest.add_all(&[last.term.0, last.index.0, u64::from(*transfer)]);
+        }
+        Body::AppendEntries {
+            previous,
+            entries,
+            commit,
+            round,
+        } => {
+            digest.add_all(&[previous.term.0, previous.index.0, commit.0, round.0]);
+            for entry in entries {
+                digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
+            }
+        }
+        Body::AppendEntriesAccepted { match_index, round } => {
+            digest.add_all(&[ACCEPTED_WORD, match_index.0, round.0]);
+        }
+        Body::AppendEntriesRejected {
+            probed,
+            hint,
+            round,
+        } => {
+            digest.add_all(&[REJECTED_WORD, probed.0, hint.term.0, hint.index.0, round.0]);
+        }
         Body::RequestPreVote { term, last } => digest.add_all(&[term.0, last.term.0, last.index.0]),
         Body::RequestPreVoteReply { term, granted } => {
             digest.add_all(&[term.0, u64::from(*granted)]);
@@ -245,14 +252,14 @@ fn add_body(digest: &mut Digest, body: &Body<Command>) {
             digest.add_all(&[read.0, index.map_or(u64::MAX, |index| index.0)]);
         }
         Body::RequestVoteReply { granted } => digest.add(u64::from(*granted)),
-        _ => {}
+        Body::TimeoutNow => {}
     }
 }
 
 /// Returns a hash of a log entry's payload.
 pub fn payload_hash(payload: &Payload<Command>) -> u64 {
     match payload {
-        Payload::Noop => 1,
+        Payload::Noop => NOOP_WORD,
         Payload::Command(command) => command.hash(),
         Payload::Configuration(configuration) => configuration_hash(configuration),
     }

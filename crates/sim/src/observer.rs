@@ -38,7 +38,7 @@ pub trait Observer {
     /// An event is complete. With an `abort_reason`, it is the last.
     fn on_event_finished(&mut self, event: &Event, abort_reason: Option<&AbortReason>) {}
 
-    /// A server of either kind has changed its role.
+    /// A server has changed its role, whether it runs the core or an external implementation.
     fn on_role_changed(&mut self, from: Role, to: Role) {}
 
     // Broken assumptions.
@@ -148,8 +148,8 @@ pub trait Observer {
     /// as documented.
     fn on_api_used(&mut self, server: ServerId, item: &'static str, holds: bool) {}
 
-    /// API fuzzing has picked a server's current state for costly checks. A small share of these
-    /// samples `is_thorough`.
+    /// API fuzzing has picked a server's current state for costly checks. `is_thorough` is set for
+    /// a small share of the samples, on which even costlier checks are affordable.
     fn on_state_sampled(&mut self, host: &Host, is_thorough: bool) {}
 
     /// API fuzzing has picked a host's oldest pending write for costly checks.

@@ -71,6 +71,7 @@ mod tests {
     #[test]
     fn indexes_are_stable_across_eviction() {
         let mut window = SlidingWindow::default();
+        // Fill three halves and start a fourth, which evicts the first two.
         for index in 0..3 * HALF_CAPACITY as u64 + 7 {
             window.push(index);
             assert_eq!(window.get(index), Some(&index));

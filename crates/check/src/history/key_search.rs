@@ -8,7 +8,7 @@ use raftworks_sim::{CommandKind, CommandResult, Invocation};
 
 use super::{History, OperationRecord, OperationStatus};
 use crate::linearizability::{
-    LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict,
+    LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict, UNSET,
 };
 
 /// Result of a linearizability check.
@@ -53,6 +53,7 @@ pub struct KeyAnalysis {
 /// A resumable linearizability search over the operations on one key.
 #[derive(Clone, Debug)]
 pub struct KeySearch {
+    /// The history number of each element of `calls`.
     numbers: Vec<u64>,
     calls: Vec<RegisterCall>,
     search: LinearizabilitySearch,
@@ -150,13 +151,13 @@ impl KeySearch {
     }
 }
 
-/// Interns string values as integers. Zero stands for an unset key.
+/// Interns string values as integers. They start at 1, after [`UNSET`].
 #[derive(Default)]
 struct ValueInterner(BTreeMap<Arc<str>, RegisterValue>);
 
 impl ValueInterner {
     fn intern(&mut self, value: Option<&Arc<str>>) -> RegisterValue {
-        let Some(value) = value else { return 0 };
+        let Some(value) = value else { return UNSET };
         let next = self.0.len() as RegisterValue + 1;
         *self.0.entry(Arc::clone(value)).or_insert(next)
     }
@@ -174,7 +175,8 @@ fn register_op(record: &OperationRecord, values: &mut ValueInterner) -> Option<R
         Some(CommandResult::Value { value } | CommandResult::Mismatch { current: value }) => {
             values.intern(value.as_ref())
         }
-        _ => 0,
+        // A write or an operation without a response has observed no value.
+        _ => UNSET,
     };
 
     // A read without a response constrains nothing, but a write without one may have taken effect.

@@ -69,7 +69,9 @@ const MAX_CONTACTED: usize = 6;
 /// The servers that a client most recently contacted for one operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ContactedServers {
+    /// Server IDs, oldest first. If `count` is smaller than the array, the rest is unused.
     servers: [u8; MAX_CONTACTED],
+    /// Number of attempts, including those that no longer fit in `servers`.
     count: u32,
 }
 
@@ -193,6 +195,7 @@ impl History {
 
     fn number_of(&self, client: ClientId, sequence: u64) -> Option<u64> {
         let client = self.clients.get(client.0 as usize)?;
+        // Sequence numbers start at 1.
         client.get(sequence.checked_sub(1)?).copied()
     }
 
@@ -230,7 +233,7 @@ impl History {
         number
     }
 
-    /// Records an attempt sent to `server`.
+    /// Does nothing if the operation has been evicted.
     pub(crate) fn record_attempt(&mut self, number: u64, server: ServerId) {
         if let Some(record) = self.records.get_mut(number) {
             record.contacted.push(server);
@@ -260,7 +263,7 @@ impl History {
         }
     }
 
-    /// Sets the final status of an operation.
+    /// Sets the final status of an operation, unless it has been evicted.
     pub(crate) fn set_status(&mut self, number: u64, status: OperationStatus) {
         if let Some(record) = self.records.get_mut(number) {
             record.status = status;

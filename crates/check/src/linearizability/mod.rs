@@ -35,6 +35,9 @@ pub const STEP_BUDGET: u64 = 200_000;
 /// A register value, interned as an integer. Zero means that the register is unset.
 pub type RegisterValue = u32;
 
+/// The value of a register before its first write.
+pub(crate) const UNSET: RegisterValue = 0;
+
 /// An operation on a register, together with the result that its client observed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RegisterOp {

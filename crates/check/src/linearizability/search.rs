@@ -11,14 +11,15 @@
 
 use super::value_counts::ValueCounts;
 use super::visited::VisitedStates;
-use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
+use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict, UNSET};
 
 /// Total step limit for the diagnostic pass, as a multiple of the steps that the first pass took.
 const DIAGNOSTIC_STEP_FACTOR: u64 = 4;
 /// Lower bound on that limit.
 const MIN_DIAGNOSTIC_STEPS: u64 = 20_000;
 
-/// Sentinel for the end of the list, and for the response of an operation that has none.
+/// Sentinel for the end of the list, and for the response of an operation that has none. It is out
+/// of range, so `entries.get` returns `None` for it.
 const NONE: u32 = u32::MAX;
 
 /// An invocation or a response. Events sort by time, and at equal times, responses come first.
@@ -67,6 +68,7 @@ pub struct LinearizabilitySearch {
     ops: Vec<RegisterOp>,
     /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<ListNode>,
+    /// The bit of each element of `ops`.
     bits: Vec<OperationBit>,
     /// The linearized operations that have a response.
     completed_bits: Vec<u64>,
@@ -76,7 +78,10 @@ pub struct LinearizabilitySearch {
     remaining: usize,
     /// Index in `entries` of the event to try next.
     cursor: u32,
+    /// The register's value after the operations on `stack`.
     value: RegisterValue,
+    /// The linearized operations, in order. `push` and `undo` keep `entries`, the bit sets,
+    /// `remaining`, `value` and `values` consistent with it.
     stack: Vec<StackFrame>,
     visited: VisitedStates,
     values: ValueCounts,
@@ -90,32 +95,26 @@ pub struct LinearizabilitySearch {
     steps_done: u64,
     /// Step limit for the diagnostic pass. Set once the history is known not to be linearizable.
     diagnostic_limit: Option<u64>,
+    /// Whether a linearization was found, or the diagnostic pass has ended.
     finished: bool,
 }
 
 impl LinearizabilitySearch {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
     pub fn new(calls: &[RegisterCall]) -> Self {
-        let events = sorted_events(calls);
+        let entries = link(&sorted_events(calls), calls.len());
         let completed_count = calls.iter().filter(|call| call.returned.is_some()).count();
         let pending_count = calls.len() - completed_count;
 
         let mut search = LinearizabilitySearch {
             ops: calls.iter().map(|call| call.op).collect(),
-            entries: Vec::with_capacity(events.len() + 1),
-            // `assign_bits` numbers the operations once they are in order.
-            bits: calls
-                .iter()
-                .map(|call| OperationBit {
-                    is_completed: call.returned.is_some(),
-                    index: 0,
-                })
-                .collect(),
+            bits: assign_bits(calls, &entries),
+            cursor: entries[0].next,
+            entries,
             completed_bits: vec![0; completed_count.div_ceil(64)],
             pending_bits: vec![0; pending_count.div_ceil(64)],
             remaining: completed_count,
-            cursor: 0,
-            value: 0,
+            value: UNSET,
             stack: Vec::new(),
             visited: VisitedStates::new(),
             values: ValueCounts::new(calls),
@@ -127,71 +126,10 @@ impl LinearizabilitySearch {
             finished: completed_count == 0,
         };
 
-        search.link(&events, calls.len());
-        search.assign_bits();
-        search.cursor = search.first();
         search
             .visited
-            .insert(&search.completed_bits, &search.pending_bits, 0);
+            .insert(&search.completed_bits, &search.pending_bits, UNSET);
         search
-    }
-
-    /// Builds the list of `events`, and points each invocation at its response.
-    fn link(&mut self, events: &[CallEvent], operations: usize) {
-        self.entries.push(ListNode {
-            operation: NONE,
-            response: NONE,
-            is_response: false,
-            previous: NONE,
-            next: if events.is_empty() { NONE } else { 1 },
-        });
-
-        let mut invocations = vec![NONE; operations];
-        for (index, event) in events.iter().enumerate() {
-            let CallEvent {
-                is_invocation,
-                operation,
-                ..
-            } = *event;
-            let node = index as u32 + 1;
-            if is_invocation {
-                invocations[operation] = node;
-            } else if let Some(invocation) = self.entries.get_mut(invocations[operation] as usize) {
-                invocation.response = node;
-            }
-
-            self.entries.push(ListNode {
-                operation: operation as u32,
-                response: NONE,
-                is_response: !is_invocation,
-                previous: node - 1,
-                next: if node as usize == events.len() {
-                    NONE
-                } else {
-                    node + 1
-                },
-            });
-        }
-    }
-
-    /// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
-    fn assign_bits(&mut self) {
-        let mut completed = 0;
-        let mut pending = 0;
-        for entry in &self.entries[1..] {
-            if entry.is_response {
-                continue;
-            }
-
-            let bit = &mut self.bits[entry.operation as usize];
-            let count = if bit.is_completed {
-                &mut completed
-            } else {
-                &mut pending
-            };
-            bit.index = *count;
-            *count += 1;
-        }
     }
 
     /// Runs at most `budget` steps. Returns the verdict, or `None` if the search has not finished.
@@ -282,7 +220,8 @@ impl LinearizabilitySearch {
 
         let op = self.ops[entry.operation as usize];
         if let Some(after) = self.try_apply(op, entry.response != NONE) {
-            if self.push(self.cursor, after, op.is_read_only()) {
+            let is_new_state = self.push(self.cursor, after, op.is_read_only());
+            if is_new_state {
                 return;
             }
             // The resulting state has already failed, and postponing a read that is valid here
@@ -377,7 +316,10 @@ impl LinearizabilitySearch {
 
     /// Starts over without pruning, to find the longest partial linearization.
     fn start_diagnostic_pass(&mut self) {
-        debug_assert_eq!(self.value, 0, "backtracking has restored the initial state");
+        debug_assert_eq!(
+            self.value, UNSET,
+            "backtracking has restored the initial state"
+        );
         self.diagnostic_limit = Some(
             self.steps_done
                 .saturating_mul(DIAGNOSTIC_STEP_FACTOR)
@@ -387,7 +329,6 @@ impl LinearizabilitySearch {
         self.cursor = self.first();
     }
 
-    /// Remembers the current partial linearization if it is the longest so far.
     fn update_longest(&mut self) {
         if self.stuck.is_some() && self.stack.len() <= self.longest.len() {
             return;
@@ -453,7 +394,6 @@ impl LinearizabilitySearch {
     }
 }
 
-/// Returns the invocations and responses of `calls` that matter to the search, in order.
 fn sorted_events(calls: &[RegisterCall]) -> Vec<CallEvent> {
     let mut events = Vec::with_capacity(calls.len() * 2);
     for (operation, call) in calls.iter().enumerate() {
@@ -477,4 +417,72 @@ fn sorted_events(calls: &[RegisterCall]) -> Vec<CallEvent> {
     }
     events.sort_unstable();
     events
+}
+
+/// Builds the list of `events`, and points each invocation at its response.
+fn link(events: &[CallEvent], operations: usize) -> Vec<ListNode> {
+    let mut entries: Vec<ListNode> = Vec::with_capacity(events.len() + 1);
+    entries.push(ListNode {
+        operation: NONE,
+        response: NONE,
+        is_response: false,
+        previous: NONE,
+        next: if events.is_empty() { NONE } else { 1 },
+    });
+
+    let mut invocations = vec![NONE; operations];
+    for (index, event) in events.iter().enumerate() {
+        let CallEvent {
+            is_invocation,
+            operation,
+            ..
+        } = *event;
+        let node = index as u32 + 1;
+        if is_invocation {
+            invocations[operation] = node;
+        } else if let Some(invocation) = entries.get_mut(invocations[operation] as usize) {
+            invocation.response = node;
+        }
+
+        entries.push(ListNode {
+            operation: operation as u32,
+            response: NONE,
+            is_response: !is_invocation,
+            previous: node - 1,
+            next: if node as usize == events.len() {
+                NONE
+            } else {
+                node + 1
+            },
+        });
+    }
+    entries
+}
+
+/// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
+fn assign_bits(calls: &[RegisterCall], entries: &[ListNode]) -> Vec<OperationBit> {
+    // An operation that is not in `entries` is never linearized, so its bit stays unused.
+    let unused = OperationBit {
+        is_completed: false,
+        index: 0,
+    };
+    let mut bits = vec![unused; calls.len()];
+
+    let mut completed = 0;
+    let mut pending = 0;
+    for entry in entries[1..].iter().filter(|entry| !entry.is_response) {
+        let operation = entry.operation as usize;
+        let is_completed = calls[operation].returned.is_some();
+        let count = if is_completed {
+            &mut completed
+        } else {
+            &mut pending
+        };
+        bits[operation] = OperationBit {
+            is_completed,
+            index: *count,
+        };
+        *count += 1;
+    }
+    bits
 }

@@ -16,7 +16,6 @@ pub(super) struct ValueCounts {
 }
 
 impl ValueCounts {
-    /// Counts the readers and writers in `calls`.
     pub(super) fn new(calls: &[RegisterCall]) -> ValueCounts {
         let mut values: Vec<_> = calls.iter().filter_map(|call| call.op.reads()).collect();
         values.sort_unstable();
@@ -33,7 +32,8 @@ impl ValueCounts {
         counts
     }
 
-    /// Returns whether `op` may overwrite `value`.
+    /// Returns `false` if another remaining operation must observe `value`, and none can write it
+    /// again.
     pub(super) fn can_overwrite(
         &self,
         value: RegisterValue,

@@ -14,12 +14,13 @@ use super::RegisterValue;
 /// Number of words that precede the bit sets in a key.
 const HEADER_WORDS: usize = 2;
 
+const EMPTY_SLOT: u32 = 0;
+
 /// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
 #[derive(Clone, Debug)]
 pub(super) struct VisitedStates {
     words: Vec<u64>,
-    /// Offset of each key in `words` plus one, or 0 for an empty slot. The length is a power of
-    /// two.
+    /// Offset of each key in `words` plus one, or [`EMPTY_SLOT`]. The length is a power of two.
     table: Vec<u32>,
     count: usize,
     /// Buffer for the key that is being inserted, reused to avoid an allocation per state.
@@ -30,7 +31,7 @@ impl VisitedStates {
     pub(super) fn new() -> VisitedStates {
         VisitedStates {
             words: Vec::new(),
-            table: vec![0; 64],
+            table: vec![EMPTY_SLOT; 64],
             count: 0,
             key: Vec::new(),
         }
@@ -43,7 +44,7 @@ impl VisitedStates {
         pending: &[u64],
         value: RegisterValue,
     ) -> bool {
-        self.make_key(completed, pending, value);
+        encode(&mut self.key, completed, pending, value);
 
         // Keeping half of the slots empty makes probing short, and guarantees that it ends.
         if self.count * 2 >= self.table.len() {
@@ -55,7 +56,7 @@ impl VisitedStates {
         let mut slot = hash(&self.key) as usize & mask;
         loop {
             match self.table[slot] {
-                0 => break,
+                EMPTY_SLOT => break,
                 start if self.key_at(start) == self.key => return false,
                 _ => slot = (slot + 1) & mask,
             }
@@ -65,24 +66,6 @@ impl VisitedStates {
         self.words.extend_from_slice(&self.key);
         self.count += 1;
         true
-    }
-
-    /// Encodes a state into `self.key`: two header words with the value and lengths, then both
-    /// trimmed bit sets.
-    fn make_key(&mut self, completed: &[u64], pending: &[u64], value: RegisterValue) {
-        let full_words = completed
-            .iter()
-            .take_while(|&&word| word == u64::MAX)
-            .count();
-        let completed = trimmed(&completed[full_words..]);
-        let pending = trimmed(pending);
-
-        self.key.clear();
-        self.key.push(u64::from(value) | (full_words as u64) << 32);
-        self.key
-            .push(completed.len() as u64 | (pending.len() as u64) << 32);
-        self.key.extend_from_slice(completed);
-        self.key.extend_from_slice(pending);
     }
 
     /// Returns the key that a nonzero element of `table` refers to.
@@ -95,12 +78,12 @@ impl VisitedStates {
 
     fn grow(&mut self) {
         let old = std::mem::take(&mut self.table);
-        self.table = vec![0; old.len() * 2];
+        self.table = vec![EMPTY_SLOT; old.len() * 2];
 
         let mask = self.table.len() - 1;
-        for start in old.into_iter().filter(|&start| start != 0) {
+        for start in old.into_iter().filter(|&start| start != EMPTY_SLOT) {
             let mut slot = hash(self.key_at(start)) as usize & mask;
-            while self.table[slot] != 0 {
+            while self.table[slot] != EMPTY_SLOT {
                 slot = (slot + 1) & mask;
             }
             self.table[slot] = start;
@@ -108,8 +91,30 @@ impl VisitedStates {
     }
 }
 
-/// Strips trailing zero words.
-fn trimmed(words: &[u64]) -> &[u64] {
+/// Replaces the contents of `key` with a state, in this layout:
+///
+/// | Words | Low 32 bits           | High 32 bits                              |
+/// |-------|-----------------------|-------------------------------------------|
+/// | 0     | `value`               | all-ones words omitted from `completed`   |
+/// | 1     | length of `completed` | length of `pending`                       |
+///
+/// The remaining words of `completed` and of `pending` follow.
+fn encode(key: &mut Vec<u64>, completed: &[u64], pending: &[u64], value: RegisterValue) {
+    let full_words = completed
+        .iter()
+        .take_while(|&&word| word == u64::MAX)
+        .count();
+    let completed = without_trailing_zeros(&completed[full_words..]);
+    let pending = without_trailing_zeros(pending);
+
+    key.clear();
+    key.push(u64::from(value) | (full_words as u64) << 32);
+    key.push(completed.len() as u64 | (pending.len() as u64) << 32);
+    key.extend_from_slice(completed);
+    key.extend_from_slice(pending);
+}
+
+fn without_trailing_zeros(words: &[u64]) -> &[u64] {
     let used = words.iter().rposition(|&word| word != 0);
     &words[..used.map_or(0, |last| last + 1)]
 }
@@ -126,6 +131,7 @@ mod tests {
     fn state_is_new_only_on_first_insert() {
         let mut visited = VisitedStates::new();
         let full = u64::MAX;
+        // Distinct states, as (completed, pending, value).
         let sets: [(&[u64], &[u64], RegisterValue); 8] = [
             (&[], &[], 0),
             (&[], &[], 1),
@@ -149,6 +155,7 @@ mod tests {
             "empty words do not matter"
         );
 
+        // Enough states to make the table grow several times.
         for n in 2..5_000_u64 {
             assert!(visited.insert(&[full, n << 1], &[], 3));
         }

@@ -102,7 +102,7 @@ fn hop_us(healed: &HealedQuorum) -> u64 {
     2 * healed.max_latency_us
 }
 
-/// Returns the time that the slowest follower gets to receive and apply what it lacks.
+/// Allows a round trip, a heartbeat interval and an application for each missing entry or chunk.
 fn catch_up_us(settings: &ClusterSettings, healed: &HealedQuorum, lag: &ReplicationLag) -> u64 {
     let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
     let steps = lag.entries + lag.snapshot_chunks + SPARE_REPLICATION_STEPS;

@@ -1,5 +1,10 @@
 //! Checks that a cluster recovers in time once its faults have ended: it elects a leader, commits
 //! entries and brings its followers up to date.
+//!
+//! A *tenure* is a period in which the healthy servers acknowledge one leader in one term. All
+//! requirements must be met within one tenure. Early in it, the leader may still be lost to an
+//! election that was already under way. After that it is *established*, and losing it without a
+//! legitimate reason is a failure.
 
 use raftworks_core::{Index, Leave, ServerId, Term, Time};
 use raftworks_sim::{Client, Digest, HealedQuorum, Host, World};
@@ -17,9 +22,8 @@ const LIVELOCK_RETURNS: u32 = 3;
 /// legitimate reason, such as its removal.
 const MAX_RESTARTS: u32 = 3;
 
-/// A leader that the healed quorum acknowledges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct AcknowledgedLeader {
+struct Tenure {
     leader: ServerId,
     term: Term,
     since: Time,
@@ -29,7 +33,7 @@ struct AcknowledgedLeader {
     last: Index,
 }
 
-/// A state that the cluster was in at the start of an election.
+/// A state of the leaderless cluster at the start of a term. One that recurs indicates a livelock.
 #[derive(Clone, Copy, Debug)]
 struct ElectionState {
     hash: u64,
@@ -39,17 +43,21 @@ struct ElectionState {
 /// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
 pub struct LivenessChecker {
+    /// The servers that must make progress. If there is no guarantee, `bounds` is `None`, and this
+    /// only names the healed servers for the verdict.
     guarantee: Guarantee,
-    /// The time limits, or `None` if recovery is not guaranteed.
+    /// The time limits, or `None` if recovery is not guaranteed. `fail` clears them if it finds
+    /// that the guarantee has lapsed.
     bounds: Option<LivenessBounds>,
     /// Time from which the election deadline counts.
     election_start: Time,
     /// Number of times that the election deadline has started over.
     restarts: u32,
-    tenure: Option<AcknowledgedLeader>,
+    tenure: Option<Tenure>,
     /// Number of operations that each client must complete to be sure that one was sent during the
     /// tenure.
     client_targets: Vec<u64>,
+    /// The time at which each of the [`REQUIREMENTS`] was first met in the current tenure.
     met_at: [Option<Time>; REQUIREMENTS.len()],
     election_states: Vec<ElectionState>,
     /// The highest term for which an election state has been recorded.
@@ -138,13 +146,7 @@ impl LivenessChecker {
         }
     }
 
-    /// Marks the requirements that the cluster now meets under the leader of `tenure`.
-    fn record_progress(
-        &mut self,
-        world: &World,
-        tenure: AcknowledgedLeader,
-        bounds: LivenessBounds,
-    ) {
+    fn record_progress(&mut self, world: &World, tenure: Tenure, bounds: LivenessBounds) {
         let now = world.now();
         if now >= tenure.undisturbed_since.after_us(bounds.stable_leader_us) {
             self.mark_met(LivenessRequirement::StableLeader, now);
@@ -164,7 +166,7 @@ impl LivenessChecker {
     fn overdue(
         &self,
         world: &World,
-        tenure: AcknowledgedLeader,
+        tenure: Tenure,
         bounds: LivenessBounds,
     ) -> Option<(LivenessRequirement, LivenessFailure)> {
         use LivenessRequirement::{Convergence, LeavesJoint, Responses, StableLeader};
@@ -217,7 +219,7 @@ impl LivenessChecker {
     }
 
     /// Checks the last requirement, if the cluster is sure to keep its leader in the meantime.
-    fn check_operations(&mut self, world: &World, tenure: AcknowledgedLeader) {
+    fn check_operations(&mut self, world: &World, tenure: Tenure) {
         // The followers' lag may have changed since the check began, so compute the limits again.
         if let Some(leader) = world.host(tenure.leader)
             && self.must_stay_leader(leader)
@@ -242,8 +244,8 @@ impl LivenessChecker {
         members.is_some_and(|members| members.voters().contains(&leader.id()))
     }
 
-    /// Tracks the leader that the healthy servers acknowledge. Until it is established, a leader
-    /// may be lost again, as long as a new one emerges before the deadline.
+    /// Ends and begins tenures as the acknowledged leader changes. Fails if an established leader
+    /// was lost without a legitimate reason.
     fn track_leader(
         &mut self,
         world: &World,
@@ -286,7 +288,7 @@ impl LivenessChecker {
     fn begin_tenure(&mut self, world: &World, leader: &Host) {
         assert!(self.tenure.is_none(), "the previous tenure has ended");
         let now = world.now();
-        self.tenure = Some(AcknowledgedLeader {
+        self.tenure = Some(Tenure {
             leader: leader.id(),
             term: leader.node().term(),
             since: now,
@@ -326,7 +328,7 @@ impl LivenessChecker {
 
     /// Returns whether the followers have applied the log that the tenure began with, and agree on
     /// the resulting state.
-    fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
+    fn converged(&self, world: &World, tenure: Tenure) -> bool {
         let leader = world.host(tenure.leader).expect("hosts are never removed");
         let followers = self.guarantee.followers(world, leader);
         let lags = |host: &Host| host.node().last_applied() < tenure.last;
@@ -483,7 +485,6 @@ fn store_digest(host: &Host) -> u64 {
     digest.value()
 }
 
-/// Computes the time limits for the cluster's current state.
 fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
     let lag = replication_lag(world, &guarantee.healthy);
     LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)

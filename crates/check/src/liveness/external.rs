@@ -16,9 +16,13 @@
 //! - Some servers are faulty, and the healthy ones are not a quorum of one agreed configuration.
 //! - A removed server keeps disrupting the others (dissertation §4.2.3).
 //!
-//! A narrow range of timeouts causes more split votes (§5.2), and gets a later deadline. With almost
-//! fixed timeouts, they can repeat indefinitely. That excuses only a slow election. The servers must
-//! still campaign, and a leader must still make progress.
+//! A narrow range of timeouts causes more split votes (§5.2), and gets a later deadline. With
+//! almost fixed timeouts, they can repeat indefinitely. That excuses only a slow election. The
+//! servers must still campaign, and a leader must still make progress.
+//!
+//! The *user* is the client that sends the scenario's own requests. Requests that reach a node are
+//! [numbered](World::external_requests) in order of arrival. A leader has a [`Duty`] to answer them
+//! once it has committed an entry of its term, and no other action has occurred for a while.
 
 use raftworks_core::{Config, Index, Role, ServerId, Term, Time};
 use raftworks_sim::host::ExternalNode;
@@ -49,8 +53,10 @@ const MAX_CATCH_UP_ENTRIES: u64 = 10_000;
 /// The liveness check for one stretch of a recovery phase without further actions.
 #[derive(Clone, Debug)]
 pub(super) struct ExternalLiveness {
+    /// The start of the check. The deadline is `limit_us` later.
     since: Time,
     limit_us: u64,
+    /// The servers that must make progress. See [`healthy_group`].
     healthy: Vec<ServerId>,
     /// The sequence number of each client's latest operation at the start.
     sequences: Vec<u64>,
@@ -66,8 +72,9 @@ pub(super) struct ExternalLiveness {
     term_sum: u64,
     /// The last time at which that sum changed.
     new_term_at: Option<Time>,
-    /// The time by which the writes had completed, and the leader's applied index then.
-    written: Option<(Time, Index)>,
+    /// Set once there is a leader, and the writes from before the start have completed.
+    written: Option<Written>,
+    /// The highest term in which a healthy server has been seen as a candidate.
     highest_term: Term,
     /// The last time at which a removed server started an election.
     disrupted_at: Option<Time>,
@@ -78,14 +85,24 @@ pub(super) struct ExternalLiveness {
     verdict: Option<LivenessVerdict>,
 }
 
-/// The requests that an established leader must answer. A client's retry would hide a missing answer.
+/// The point at which the writes from before the start had completed.
+#[derive(Clone, Copy, Debug)]
+struct Written {
+    time: Time,
+    /// The leader's applied index then, which the other members must reach.
+    index: Index,
+}
+
+/// The requests that an established leader must answer: those numbered `after + 1..=until`. They
+/// are tracked at the node, because a client's retry would hide a missing answer.
 #[derive(Clone, Copy, Debug)]
 struct Duty {
     leader: ServerId,
     term: Term,
     /// The highest number of a request that was pending when the leader became established.
     after: u64,
-    /// The highest number that was pending when the cluster had recovered. Clients do not stop.
+    /// The highest number that was pending when the writes from before the start had completed.
+    /// Clients keep sending requests, so the duty needs an end. While this is `None`, it is empty.
     until: Option<u64>,
 }
 
@@ -93,17 +110,19 @@ struct Duty {
 #[derive(Clone, Copy, Debug)]
 struct Tenure {
     leadership: Leadership,
-    /// The number of requests before it began. Any later command is in an entry of the leader's term.
+    /// The number of requests before it began. Any later command is in an entry of the leader's
+    /// term.
     after: u64,
 }
 
 /// The state whose change reveals an election.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Leadership {
-    /// The reported leader and its term.
     Reported(ServerId, Term),
     /// No leader is reported, which leaves only the sum of the healthy servers' terms.
-    Unreported { term_sum: u64 },
+    Unreported {
+        term_sum: u64,
+    },
 }
 
 impl ExternalLiveness {
@@ -138,8 +157,9 @@ impl ExternalLiveness {
             verdict: None,
         };
 
+        // Without reported roles or a write to wait for, nothing could show that there is a leader.
         if !reports_status(world) && check.user_target.is_none() {
-            check.decide(Vec::new());
+            check.decide_unobservable();
         } else if !check.has_quorum(world) {
             check.excuse(Excuse::NoQuorum);
         }
@@ -195,7 +215,10 @@ impl ExternalLiveness {
 
         let now = world.now();
         self.watch_for_disruption(world);
+        // This reads `led_at` from the previous event, and updates the `term_sum` that the tenure
+        // needs.
         self.watch_elections(world);
+
         let reported = self.leader(world);
         self.update_tenure(world, reported);
         if let Some(leader) = reported {
@@ -205,14 +228,14 @@ impl ExternalLiveness {
 
         if let Some(leader) = reported.or_else(|| self.presumed_leader(world)) {
             self.watch_writes(world, leader);
-            if let Some((written_at, index)) = self.written
-                && self.laggards(world, leader, index).next().is_none()
+            if let Some(written) = self.written
+                && self.laggards(world, leader, written.index).next().is_none()
                 && self.unanswered(leader).is_none()
                 && self.owed_read(world).is_none()
             {
                 return self.decide(vec![
-                    met(LivenessRequirement::Leader, written_at),
-                    met(LivenessRequirement::Responses, written_at),
+                    met(LivenessRequirement::Leader, written.time),
+                    met(LivenessRequirement::Responses, written.time),
                     met(LivenessRequirement::Convergence, now),
                 ]);
             }
@@ -230,7 +253,10 @@ impl ExternalLiveness {
             return;
         }
 
-        self.written = Some((world.now(), leader.node().last_applied()));
+        self.written = Some(Written {
+            time: world.now(),
+            index: leader.node().last_applied(),
+        });
         if let Some(duty) = &mut self.duty {
             duty.until = Some(highest_pending(leader));
         }
@@ -250,7 +276,7 @@ impl ExternalLiveness {
         let shows_no_leader =
             !reports_status(world) && self.written.is_none() && self.owed_read(world).is_none();
         if shows_no_leader && !self.has_pending_write(world) {
-            return self.decide(Vec::new());
+            return self.decide_unobservable();
         }
 
         let has_fixed_timeout = |host: &Host| election_rounds(host.node().config()).is_none();
@@ -450,7 +476,8 @@ impl ExternalLiveness {
         }
     }
 
-    /// Notes an election by a server that others, who adopt its terms, do not count as a voter.
+    /// Notes when a removed server starts an election. A candidate counts as removed if a server
+    /// that keeps up with its terms does not list it as a voter.
     fn watch_for_disruption(&mut self, world: &World) {
         let is_new_candidate = |host: &&Host| {
             host.node().role() == Role::Candidate && host.node().term() > self.highest_term
@@ -530,7 +557,7 @@ impl ExternalLiveness {
             return (LivenessRequirement::Responses, failure);
         }
 
-        let Some((_, last)) = self.written else {
+        let Some(Written { index: last, .. }) = self.written else {
             let failure = LivenessFailure::Responses {
                 since: self.since,
                 within_us: self.limit_us,
@@ -558,21 +585,29 @@ impl ExternalLiveness {
 
     /// Ends the check without requiring anything.
     fn excuse(&mut self, excuse: Excuse) {
-        self.decide(Vec::new());
-        if let Some(verdict) = &mut self.verdict {
-            verdict.excuse = Some(excuse);
-        }
+        self.verdict = Some(LivenessVerdict {
+            excuse: Some(excuse),
+            ..self.verdict_with(Vec::new())
+        });
     }
 
-    /// Ends the check. Without any results, nothing was required.
+    /// Ends the check because the run cannot show whether there is a leader.
+    fn decide_unobservable(&mut self) {
+        self.decide(Vec::new());
+    }
+
     fn decide(&mut self, results: Vec<RequirementResult>) {
-        self.verdict = Some(LivenessVerdict {
+        self.verdict = Some(self.verdict_with(results));
+    }
+
+    fn verdict_with(&self, results: Vec<RequirementResult>) -> LivenessVerdict {
+        LivenessVerdict {
             since: self.since,
             quorum: self.healthy.clone(),
             guaranteed: !results.is_empty(),
             excuse: None,
             results,
-        });
+        }
     }
 }
 
@@ -640,6 +675,7 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
 fn election_rounds(config: &Config) -> Option<u64> {
     let min_us = config.election_timeout_min_us;
     let width_us = config.election_timeout_max_us - min_us;
+    // A range of at least half the shortest timeout is normal. A narrower one gets more rounds.
     if 2 * width_us >= min_us {
         return Some(ELECTION_ROUNDS);
     }

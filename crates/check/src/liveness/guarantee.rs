@@ -107,7 +107,6 @@ pub(super) fn can_commit_with(leader: &Host, counts: impl Fn(ServerId) -> bool) 
     leader.node().configuration().quorum_index(match_index) > Index::ZERO
 }
 
-/// Returns whether `host` is in the term of `leader` and recognizes it.
 pub(super) fn is_following(host: &Host, leader: &Host) -> bool {
     host.node().term() == leader.node().term() && host.node().leader() == Some(leader.id())
 }

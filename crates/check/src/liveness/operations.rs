@@ -45,6 +45,8 @@ pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_u
         term: leader.node().term(),
         limit_us,
     };
+    // The operations need an idle cluster, and the transfer comes last because it changes the
+    // leader.
     operator.quiesce()?;
     operator.write()?;
     operator.read()?;
@@ -60,6 +62,7 @@ struct Operator<'a> {
     guarantee: &'a Guarantee,
     leader: ServerId,
     term: Term,
+    /// The time allowed for each operation.
     limit_us: u64,
 }
 
@@ -102,6 +105,7 @@ impl Operator<'_> {
             self.act(Action::Switch(Setting::Limit(budget, 1)));
         }
 
+        // These limits are lifted instead, so that they cannot refuse the writes that follow.
         for capacity in CAPACITIES {
             self.act(Action::Switch(Setting::Limit(capacity, u64::MAX)));
         }
@@ -185,9 +189,14 @@ impl Operator<'_> {
 
         self.act(Action::TimeOut(id.into()));
         let end = self.world.now().after_us(self.limit_us);
-        // A heartbeat could end the pre-vote early, which only makes this test weaker.
-        while self.check_leader().is_err() && self.world.next_event_by(end, &mut ()).is_some() {}
-        self.check_leader()
+        // The follower forgets its leader during the pre-vote, so wait until it follows again. A
+        // heartbeat could end the pre-vote early, which only makes this test weaker.
+        while let Err(disrupted) = self.check_leader() {
+            if self.world.next_event_by(end, &mut ()).is_none() {
+                return Err(disrupted);
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether the leader must survive an election timeout of server `id`.
@@ -293,7 +302,6 @@ impl Operator<'_> {
         self.write()
     }
 
-    /// Picks a voter that cannot receive the leader's messages.
     fn unreachable_voter(&self) -> Option<ServerId> {
         let voters = self.leader().node().configuration().voters();
         let is_unreachable =

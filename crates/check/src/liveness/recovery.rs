@@ -69,12 +69,17 @@ impl RecoveryMonitor {
             return;
         }
 
-        self.allows_faults =
-            *action == Action::SettleAll || (self.allows_faults && is_understood(action));
+        if *action == Action::SettleAll {
+            self.allows_faults = true;
+        } else if !is_understood(action) {
+            self.allows_faults = false;
+        }
+
         if self.allows_faults || *action == Action::Settle {
             self.checker = Check::start(world);
         } else if self.verdict().is_none() || world.capabilities().is_some() {
-            // The action may inject a new fault, which voids the guarantee.
+            // The action may inject a new fault, which voids the guarantee. A verdict on the core
+            // stands, but a request would restart the check of an external implementation.
             self.checker = None;
         }
     }
@@ -84,7 +89,8 @@ impl RecoveryMonitor {
         matches!(&self.checker, Some(Check::External(checker)) if checker.owes_reads(world))
     }
 
-    /// Returns the earliest time at which a new command can make it [owe reads](Self::owes_reads).
+    /// Returns the earliest time at which a new command can make an external implementation
+    /// [owe reads](Self::owes_reads).
     pub fn established_at(&self, world: &World) -> Time {
         match &self.checker {
             Some(Check::External(checker)) => checker.established_at(world),

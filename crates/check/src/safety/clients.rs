@@ -100,9 +100,11 @@ impl Checker {
             self.suspicions.mark_suspect(record.invocation.key().into());
         }
 
-        if mismatch.is_some()
-            && let Some(detail) = self.search_linearization(number, mismatch)
-        {
+        if mismatch.is_none() {
+            return;
+        }
+        let violation = self.search_linearization(number, mismatch);
+        if let Some(detail) = violation {
             self.results
                 .record_failure(Property::Linearizability, detail);
         }
@@ -142,8 +144,8 @@ impl Checker {
         let sequence = record.invocation.sequence();
         let key: Arc<str> = record.invocation.key().into();
 
-        let due = self.suspicions.is_due(&key);
-        if mismatch.is_none() && !due {
+        let is_search_due = self.suspicions.count_response(&key);
+        if mismatch.is_none() && !is_search_due {
             return None;
         }
         if self.suspicions.last_result(&key) == Some(LinearizabilityResult::NotLinearizable) {
@@ -222,8 +224,8 @@ impl Suspicions {
         }
     }
 
-    /// Counts a response on `key` and returns whether another search is due.
-    fn is_due(&mut self, key: &Arc<str>) -> bool {
+    /// Counts a response on `key`, if the key is suspect. Returns whether another search is due.
+    fn count_response(&mut self, key: &Arc<str>) -> bool {
         let Some(suspect) = self.suspect_keys.get_mut(key) else {
             return false;
         };

@@ -46,8 +46,10 @@ const CALLS: [Check; 10] = [
     ("Server::readmit", readmits_only_regressed_followers),
 ];
 
-/// The round of every message that these checks make up.
 const ROUND: Round = Round(1);
+
+/// A server that is in no configuration.
+const OUTSIDER: ServerId = ServerId(u64::MAX);
 
 /// How far the check of `unload` starts before the last entry that is both applied and stable.
 const UNLOAD_DISTANCE: u64 = 8;
@@ -198,7 +200,7 @@ fn acknowledges_after_writing(
         index: previous.index.next(),
     };
 
-    let from = ServerId(u64::MAX);
+    let from = OUTSIDER;
     let to = server.id();
     for body in entry_between_chunks(from, previous, term, chunks) {
         let message = Message {
@@ -269,7 +271,6 @@ fn entry_between_chunks(
     requests
 }
 
-/// Returns a request that appends a no-op entry at `position`, after `previous`.
 fn append_noop(previous: Position, position: Position, commit: Index) -> Body<Command> {
     let entry = Entry {
         index: position.index,
@@ -525,6 +526,7 @@ fn unload_visits_applied_commands(host: &Host) -> bool {
 
 fn refuses_unissued_writes(host: &Host) -> bool {
     let (mut server, now) = copy_of(host);
+    // Without a pending write, the host does not know the next ID, so use one far ahead.
     let next = host.disk().pending().last().map(|write| write.id.next());
     let unissued = [WriteId(0), next.unwrap_or(WriteId(u64::MAX))];
     unissued
@@ -665,12 +667,11 @@ fn malformed_chunks(host: &Host, leader: ServerId, term: Term) -> [Body<Command>
 
 fn refuses_invalid_changes(host: &Host) -> bool {
     let (mut server, now) = copy_of(host);
-    let outsider = ServerId(u64::MAX);
     // A leader must refuse a change without effect, and any other server even a valid one.
     let change = if server.is_leader() {
-        Change::Remove(outsider)
+        Change::Remove(OUTSIDER)
     } else {
-        Change::AddLearner(outsider)
+        Change::AddLearner(OUTSIDER)
     };
     server.change_configuration(now, change).is_err()
 }
@@ -679,7 +680,9 @@ fn set_address_changes_nothing_else(host: &Host) -> bool {
     let (mut server, now) = copy_of(host);
     let address = Arc::<str>::from("host:1");
     let change = Change::SetAddress(host.id(), Arc::clone(&address));
-    if server.change_configuration(now, change).is_err() {
+    let result = server.change_configuration(now, change);
+    if result.is_err() {
+        // A refusal, as from a follower, leaves no new configuration to compare.
         return true;
     }
 
@@ -694,7 +697,7 @@ fn refuses_invalid_transfers(host: &Host) -> bool {
     let configuration = host.node().configuration();
     let mut targets = configuration.all();
     targets.retain(|&id| !configuration.is_voter(id));
-    targets.extend([host.id(), ServerId(u64::MAX)]);
+    targets.extend([host.id(), OUTSIDER]);
     targets
         .into_iter()
         .all(|id| server.transfer_leadership(now, id).is_err())

@@ -38,6 +38,7 @@ impl WonElection {
 pub(super) struct ElectionHistory {
     /// First leader elected in each term.
     leaders: WriteOnceMap<Term, ServerId>,
+    /// Sorted by term. Several elections in one term are in the order in which they were won.
     recent: Vec<WonElection>,
 }
 

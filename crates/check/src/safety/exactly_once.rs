@@ -63,7 +63,6 @@ impl FirstPending {
     }
 }
 
-/// The checker's record of one client session.
 #[derive(Clone, Debug, Default)]
 struct SessionRecord {
     /// Log index and result hash of each command that took effect, by sequence number.
@@ -123,10 +122,11 @@ impl SessionChecker {
         }
 
         // A cached response may be discarded only once the client no longer awaits it.
-        let same_response = match session.effects.get(sequence) {
-            _ if effect.expired => sequence < session.first_pending.get(),
-            Some((_, hash)) => hash == effect.result_hash,
-            None => false,
+        let same_response = if effect.expired {
+            sequence < session.first_pending.get()
+        } else {
+            let original = session.effects.get(sequence);
+            original.is_some_and(|(_, result_hash)| result_hash == effect.result_hash)
         };
         if same_response {
             Ok(())

@@ -24,7 +24,6 @@ pub(super) struct GhostLog {
     configurations: Arc<Vec<QuorumConfig>>,
 }
 
-/// Result of extending the committed log.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ExtendResult {
     /// Whether an entry is newly committed, or was committed in a lower term than previously known.
@@ -76,6 +75,7 @@ impl GhostLog {
             .unwrap_or(&self.configurations[0])
     }
 
+    /// Records a committed configuration, unless one at the same or a later index is known.
     pub(super) fn push_configuration(&mut self, quorum_config: QuorumConfig) {
         if quorum_config.index > self.latest_configuration().index {
             Arc::make_mut(&mut self.configurations).push(quorum_config);

@@ -14,6 +14,10 @@ use raftworks_sim::hash::payload_hash;
 
 use super::quorum::{ServerSet, server_bit};
 
+/// A term that never occurs. It marks a forgotten entry in `GhostEntries::first`, which cannot have
+/// gaps.
+const FORGOTTEN: Term = Term(u64::MAX);
+
 /// A log entry, reduced to its term and prefix hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct HashedEntry {
@@ -27,7 +31,6 @@ pub(super) fn entry_hash(term: Term, payload: u64) -> u64 {
     mix(term.0, payload)
 }
 
-/// The checker's copy of a log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct HashedLog {
     records: ChunkedVec<HashedEntry>,
@@ -45,7 +48,6 @@ impl HashedLog {
         self.records.get(offset).copied()
     }
 
-    /// Returns the index and term of the last entry.
     pub(super) fn last(&self) -> Position {
         Position {
             term: self.last_entry.term,
@@ -163,8 +165,7 @@ impl GhostEntries {
     /// Forgets an entry, so that another one may take its index and term.
     pub(super) fn forget(&mut self, index: Index, record: HashedEntry) {
         match self.first.get_mut(index.0 as usize - 1) {
-            // `first` cannot have gaps, so give the entry a term that never occurs.
-            Some(ghost) if ghost.record == record => ghost.record.term = Term(u64::MAX),
+            Some(ghost) if ghost.record == record => ghost.record.term = FORGOTTEN,
             _ => {
                 self.others.remove(&(index, record.term));
             }
@@ -183,7 +184,8 @@ impl GhostEntries {
             .map_or(0, |ghost| ghost.holders)
     }
 
-    /// Records that `server` persisted the entry, and returns the updated set of holders.
+    /// Records that `server` persisted the entry, and returns the updated set of holders. The set
+    /// is empty if the entry is not registered.
     pub(super) fn add_holder(
         &mut self,
         index: Index,

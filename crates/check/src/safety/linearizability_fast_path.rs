@@ -41,10 +41,8 @@ struct PrematureCommand {
     effect: CommandEffect,
 }
 
-/// Maximum number of prematurely applied commands to retain.
 const MAX_PREMATURE: usize = 64;
 
-/// Version history of one key.
 #[derive(Clone, Debug, Default)]
 struct KeyVersions {
     /// Index and resulting value of each entry that wrote the key, in log order.
@@ -164,8 +162,15 @@ impl ResponseChecker {
     /// Applies a command to the reference store. Called the first time any server applies the
     /// entry.
     pub(super) fn apply(&mut self, index: Index, command: &Command, at: Moment) {
-        if self.is_duplicate(index, command) {
-            return;
+        let client = command.client();
+        let sequence = command.sequence();
+
+        // Sequence number 0 belongs to no session, so its commands are never deduplicated.
+        if sequence > 0 {
+            let first_pending = self.raise_first_pending(index, command);
+            if sequence < first_pending || self.has_taken_effect(client, sequence) {
+                return;
+            }
         }
 
         // `entry` needs an owned key, so use it only for a new one.
@@ -179,13 +184,12 @@ impl ResponseChecker {
         let outcome = key.apply(index, command);
 
         let effect = CommandEffect { index, outcome, at };
-        if self.history.record_effect(command, effect.clone()) {
+        let was_invoked = self.history.record_effect(command, effect.clone());
+        if was_invoked {
             return;
         }
 
         // The history has no such invocation. Keep the effect for `begin`, in case one follows.
-        let client = command.client();
-        let sequence = command.sequence();
         if sequence > 0 && self.premature.len() < MAX_PREMATURE {
             self.premature.push(PrematureCommand {
                 client,
@@ -211,27 +215,21 @@ impl ResponseChecker {
         self.history.discard_after(kept);
     }
 
-    /// Returns whether the command has already taken effect, or its client no longer awaits a
-    /// response to it.
-    fn is_duplicate(&mut self, index: Index, command: &Command) -> bool {
-        let client = command.client();
-        let sequence = command.sequence();
-        if sequence == 0 {
-            // A command outside any session is never deduplicated.
-            return false;
-        }
-
-        let slot = client.0 as usize;
+    /// Records the acknowledgments that `command` carries. Returns the lowest sequence number that
+    /// its client still awaits a response to.
+    fn raise_first_pending(&mut self, index: Index, command: &Command) -> u64 {
+        let slot = command.client().0 as usize;
         if self.first_pending.len() <= slot {
             self.first_pending
                 .resize_with(slot + 1, FirstPending::default);
         }
+
         let first_pending = &mut self.first_pending[slot];
         first_pending.raise(index, command);
-        if sequence < first_pending.get() {
-            return true;
-        }
+        first_pending.get()
+    }
 
+    fn has_taken_effect(&self, client: ClientId, sequence: u64) -> bool {
         match self.history.get_by_sequence(client, sequence) {
             Some(record) => record.effect.is_some(),
             None => self.premature(client, sequence).is_some(),
@@ -252,7 +250,11 @@ impl ResponseChecker {
                 let value = value.clone();
                 (*applied, CommandResult::Value { value })
             }
-            _ => return ResponseErrors::default(),
+            // These responses carry no result to check.
+            ResponseBody::NotLeader { .. }
+            | ResponseBody::Overwritten
+            | ResponseBody::Busy
+            | ResponseBody::Failed => return ResponseErrors::default(),
         };
         let status = OperationStatus::Completed {
             at,
@@ -294,6 +296,7 @@ impl ResponseChecker {
             must_follow: record.must_follow,
         };
 
+        // `seen` is the index of the state that the response has revealed to the client.
         let (seen, errors) = match (&record.invocation, &record.effect) {
             (Invocation::Read { .. }, _) => (index, received.check_read(key)),
             (Invocation::Command(_), None) => (Index::ZERO, received.without_effect()),
@@ -325,7 +328,6 @@ impl ResponseChecker {
         })
     }
 
-    /// Records that the client abandoned the operation.
     pub(super) fn on_abandon(&mut self, number: u64, at: Moment) {
         self.history
             .set_status(number, OperationStatus::Abandoned { at });

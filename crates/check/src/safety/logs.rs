@@ -17,7 +17,6 @@ use super::quorum::{QuorumConfig, ServerSet, server_bit};
 use super::violation::ViolationDetail;
 use super::{Checker, ObservedState, server_slot};
 
-/// One of the two copies of a server's log.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum LogCopy {
     Memory,
@@ -51,7 +50,7 @@ impl Checker {
         configuration: &Configuration,
     ) {
         let record = self.record_mut(server);
-        record.start();
+        record.reset_to_disk();
         let durable = record.hard_state.term;
         record.observed = observed;
 
@@ -278,7 +277,7 @@ impl Checker {
         }
 
         // The prefix is usually committed. If not, the server that took the snapshot had the
-        // entries.
+        // entries. If no log has them, the prefix is empty: installing that snapshot violates I20.
         let taker = self.servers.get(server_slot(snapshot.taken_by));
         let server_logs = taker
             .into_iter()
@@ -424,14 +423,10 @@ impl Checker {
 
         let previous = self.committed.last();
         let result = self.committed.extend(log, index, term);
-        let conflict = result.conflict;
-        self.results
-            .check(Property::CommitConsistent, conflict.is_none(), || {
-                ViolationDetail::CommittedTwice {
-                    index: conflict.unwrap_or_default(),
-                    term,
-                }
-            });
+        let violation = result
+            .conflict
+            .map(|index| ViolationDetail::CommittedTwice { index, term });
+        self.results.record(Property::CommitConsistent, violation);
         if !result.changed {
             return;
         }
@@ -543,15 +538,12 @@ impl Checker {
         }
 
         let missing = self.committed.first_missing(log, before);
-        self.results
-            .check(Property::LeaderCompleteness, missing.is_none(), || {
-                let (index, committed_in) = missing.unwrap_or_default();
-                ViolationDetail::LeaderLacks {
-                    leader,
-                    term,
-                    index,
-                    committed_in,
-                }
-            });
+        let violation = missing.map(|(index, committed_in)| ViolationDetail::LeaderLacks {
+            leader,
+            term,
+            index,
+            committed_in,
+        });
+        self.results.record(Property::LeaderCompleteness, violation);
     }
 }

@@ -173,7 +173,6 @@ impl Checker {
     }
 }
 
-/// Describes how a request that `server` sent in `term` differs from its `log`, if it does.
 #[inline]
 fn log_mismatch(
     server: ServerId,

@@ -82,6 +82,7 @@ pub use violation::{CommitFault, ConfigurationRule, SnapshotFault, Violation, Vi
 pub(crate) struct Checker {
     servers: Vec<ServerRecord>,
     ghost_entries: GhostEntries,
+    /// The entries that are really committed, whatever the servers believe.
     committed: GhostLog,
     elections: ElectionHistory,
     forced: ForcedEntries,
@@ -91,7 +92,7 @@ pub(crate) struct Checker {
     responses: ResponseChecker,
     suspicions: Suspicions,
     faults: Faults,
-    /// One per server.
+    /// Indexed like `servers`.
     #[cfg(feature = "monitor")]
     monitors: Vec<Monitor>,
     results: CheckResults,
@@ -193,8 +194,8 @@ impl Checker {
 
     /// Returns the number of times `property` was evaluated.
     pub(crate) fn evaluations(&self, property: Property) -> u64 {
-        // These two also pass on a leader's own vote and on undescribed messages, which proves
-        // nothing.
+        // For external nodes, these two properties also pass on a leader's own vote and on messages
+        // that the adapter does not describe. That proves nothing, so it does not count.
         let needs_votes = matches!(
             property,
             Property::OneVotePerTerm | Property::LeadershipQuorum

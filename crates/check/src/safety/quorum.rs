@@ -81,6 +81,7 @@ pub(super) struct QuorumConfig {
     pub(super) index: Index,
     /// Hash of the entire configuration.
     hash: u64,
+    /// The voters, or the incoming ones during joint consensus.
     members: Option<VoterSet>,
     outgoing: Option<VoterSet>,
 }

@@ -1,4 +1,4 @@
-//! Checks that a quorum confirms each read of an external node (§8). Build applies the same rule.
+//! Checks that a quorum confirms each read of an external node (§8).
 //!
 //! An unconfirmed answer is rarely stale, because that also takes a new leader and a new write. So
 //! this check does not wait for the stale answer. It requires that the server has heard from a
@@ -6,7 +6,7 @@
 //! through the log. The contents of the messages do not matter, so they need no description.
 //!
 //! A follower can serve reads by asking the leader. Every message therefore carries all that its
-//! sender has heard, as a vector clock does.
+//! sender has heard, as a vector clock does. The `raftworks-stages` crate reuses this clock.
 
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
@@ -74,8 +74,8 @@ pub(super) struct ReadRecords {
 struct UsedConfiguration {
     server: ServerId,
     quorums: QuorumConfig,
-    /// The logical time at which the server replaced it, or `u64::MAX`.
-    until: u64,
+    /// The logical time at which the server replaced it, or `None` while it is in use.
+    until: Option<u64>,
 }
 
 impl ReadRecords {
@@ -87,14 +87,14 @@ impl ReadRecords {
             .rfind(|used| used.server == server);
         match latest {
             Some(used) if used.quorums.is_identical(&quorums) => return,
-            Some(used) => used.until = self.messages.len() as u64,
+            Some(used) => used.until = Some(self.messages.len() as u64),
             None => {}
         }
 
         self.configurations.push(UsedConfiguration {
             server,
             quorums,
-            until: u64::MAX,
+            until: None,
         });
     }
 
@@ -102,7 +102,7 @@ impl ReadRecords {
     /// `arrival`. Any of them may have counted the confirmations, at any time since then.
     fn is_quorum(&self, servers: ServerSet, arrival: u64) -> bool {
         self.configurations.iter().any(|used| {
-            used.until >= arrival
+            used.until.is_none_or(|until| until >= arrival)
                 && servers & server_bit(used.server) != 0
                 && used.quorums.is_read_quorum(servers)
         })
@@ -141,12 +141,14 @@ impl Checker {
             return;
         };
 
-        // Only a lease would need the time of the arrival.
+        // No lease is allowed here, so only the order of the arrival matters, not its time.
         let arrival = Stamp {
             order: sent_before,
             time: self.results.time(),
         };
-        let others = self.record(server).external.clock.confirmers(arrival, 0);
+        let lease_us = 0;
+        let clock = &self.record(server).external.clock;
+        let others = clock.confirmers(arrival, lease_us);
         let servers = others.fold(server_bit(server), |set, id| set | server_bit(id));
 
         let is_confirmed = reads.is_quorum(servers, sent_before);

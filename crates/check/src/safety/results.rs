@@ -6,7 +6,6 @@ use raftworks_core::Time;
 use super::property::{PROPERTIES, Property, Severity};
 use super::violation::{Violation, ViolationDetail};
 
-/// Maximum number of violations to retain per property.
 const MAX_VIOLATIONS_PER_PROPERTY: usize = 10;
 
 /// Violations, warnings and evaluation counts of a run.
@@ -14,9 +13,11 @@ const MAX_VIOLATIONS_PER_PROPERTY: usize = 10;
 pub(super) struct CheckResults {
     violations: Vec<Violation>,
     warnings: Vec<Violation>,
+    /// Number of evaluations, indexed by `Property::ordinal`.
     evaluated: [u64; PROPERTIES.len()],
     /// The properties that cannot be checked, whose results are discarded.
     disabled: Vec<Property>,
+    /// Number and time of the current event, to which new violations are attributed.
     event: u64,
     time: Time,
 }

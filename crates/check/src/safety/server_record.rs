@@ -68,7 +68,7 @@ impl From<&FollowerProgress> for ObservedProgress {
     }
 }
 
-/// The contents of a `RequestVote` message that was delivered to the core.
+/// A `RequestVote` message to the core, kept until the end of the event reveals the vote.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DeliveredRequest {
     pub(super) candidate: ServerId,
@@ -125,6 +125,9 @@ impl ReceivedVotes {
 }
 
 /// Acknowledgments sent to a leader during its term, used to validate its match indexes.
+///
+/// The followers are observed in *passes*: `begin_pass`, then `observe_progress` for each follower
+/// that the leader tracks. A follower that misses a pass counts as removed.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderRecord {
     pub(super) term: Term,
@@ -135,7 +138,6 @@ pub(super) struct LeaderRecord {
     pass: u64,
 }
 
-/// Acknowledgment state of one follower.
 #[derive(Clone, Copy, Debug, Default)]
 struct FollowerRecord {
     /// Highest index that the follower has truthfully acknowledged.
@@ -170,7 +172,6 @@ impl LeaderRecord {
         }
     }
 
-    /// Makes room for one more server.
     pub(super) fn add_follower(&mut self) {
         self.followers.push(FollowerRecord::default());
     }
@@ -188,15 +189,14 @@ impl LeaderRecord {
         *acknowledged = index.max(*acknowledged);
     }
 
-    /// Starts a new pass over the followers.
     pub(super) fn begin_pass(&mut self) {
         self.pass += 1;
     }
 
-    /// Checks the leader's progress for one follower. Returns `None` if the id is not in the
-    /// cluster.
+    /// Records the leader's progress for one follower, and compares it with the previous pass.
+    /// Returns `None` if the id is not in the cluster.
     #[inline]
-    pub(super) fn check_progress(
+    pub(super) fn observe_progress(
         &mut self,
         progress: ObservedProgress,
         max_next_index: Index,
@@ -232,6 +232,7 @@ impl LeaderRecord {
 pub(super) struct ServerRecord {
     /// In-memory log.
     pub(super) memory: HashedLog,
+    /// The configurations in `memory`.
     pub(super) configurations: ConfigurationHistory,
     /// Log on disk.
     pub(super) durable: HashedLog,
@@ -245,6 +246,7 @@ pub(super) struct ServerRecord {
     pub(super) received_votes: ReceivedVotes,
     /// The vote request that was delivered in the current event.
     pub(super) vote_request: Option<DeliveredRequest>,
+    /// The state that the server showed last. `reset_to_disk` keeps it.
     pub(super) observed: ObservedState,
     /// Index of the last entry that the state machine applied or was restored to.
     pub(super) applied: Index,
@@ -291,11 +293,11 @@ impl ServerRecord {
         self.durable = HashedLog::default();
         self.durable_configurations = ConfigurationHistory::new(self.initial_configuration);
         self.hard_state = HardState::default();
-        self.start();
+        self.reset_to_disk();
     }
 
-    /// Resets the in-memory state to the contents of the disk, as a restart does.
-    pub(super) fn start(&mut self) {
+    /// Discards the volatile state, as a crash does.
+    pub(super) fn reset_to_disk(&mut self) {
         self.memory = self.durable.clone();
         self.configurations = self.durable_configurations.clone();
         self.received_votes = ReceivedVotes::default();

@@ -101,7 +101,7 @@ impl Checker {
 
         let mut passed = 0;
         for progress in followers {
-            let Some(check) = leadership.check_progress(progress, last.next()) else {
+            let Some(check) = leadership.observe_progress(progress, last.next()) else {
                 continue;
             };
             if check.truthful && check.monotonic && check.in_range {

@@ -115,19 +115,19 @@ impl Checker {
     ) {
         let client = command.client();
         let sequence = command.sequence();
-        self.results
-            .check(Property::ExactlyOnce, result.is_ok(), || match result {
-                Err(DuplicateError::DifferentResponse) => ViolationDetail::ResponsesDiffer {
-                    client,
-                    sequence,
-                    index,
-                },
-                _ => ViolationDetail::AppliedTwice {
-                    client,
-                    sequence,
-                    index,
-                },
-            });
+        let violation = result.err().map(|error| match error {
+            DuplicateError::DifferentResponse => ViolationDetail::ResponsesDiffer {
+                client,
+                sequence,
+                index,
+            },
+            DuplicateError::AppliedTwice => ViolationDetail::AppliedTwice {
+                client,
+                sequence,
+                index,
+            },
+        });
+        self.results.record(Property::ExactlyOnce, violation);
     }
 
     /// Records that a server restarted with a durable state machine, as of index `applied`.

@@ -10,7 +10,8 @@ use raftworks_sim::chunked_vec::ChunkedVec;
 pub(super) struct WriteOnceMap<K, T> {
     /// Entries that were inserted in ascending key order, which is the common case.
     ascending: ChunkedVec<(K, T)>,
-    /// Entries that were inserted after a higher key.
+    /// Entries that were inserted after a higher key. `get` finds them only while `ascending` ends
+    /// with a higher key.
     out_of_order: BTreeMap<K, T>,
 }
 

@@ -1,5 +1,8 @@
 //! Decides whether a guarantee that fails after a broken rule shows harm.
 //!
+//! A *rule* is a property of how Raft works, and a *guarantee* is one that its users rely on.
+//! *Harm* is a violated guarantee for which the library is to blame.
+//!
 //! The simulator runs the nodes' state machines, and takes two shortcuts that rely on the rules. It
 //! applies committed entries without a command on a node's behalf, and it rebuilds snapshots from
 //! one gapless list of applied entries. Once a shortcut has gone wrong, so may the responses to
@@ -48,19 +51,28 @@ fn has_lost_track(world: &ScenarioWorld) -> bool {
 
 fn applied_different_commands(world: &ScenarioWorld) -> bool {
     let mut commands = AppliedCommands::default();
-    world
-        .performed_outputs()
-        .any(|(_, outputs)| !commands.add_life(outputs))
+    for (_, outputs) in world.performed_outputs() {
+        if commands.record_incarnation(outputs).is_err() {
+            return true;
+        }
+    }
+    false
 }
 
-/// The command at each index, according to the first node that applied or skipped it.
+/// A node has applied a command out of order, or disagrees with the record of an index.
+struct Mismatch;
+
+/// The command at each index, according to the first node that applied or skipped it. `None`
+/// stands for an entry without a command, which is the only kind that a node may skip.
 #[derive(Default)]
 struct AppliedCommands(BTreeMap<u64, Option<u64>>);
 
 impl AppliedCommands {
-    /// Adds a node's outputs from a start to the next crash. Returns whether it applied the same
-    /// commands as the others, in order.
-    fn add_life(&mut self, outputs: impl IntoIterator<Item = Output>) -> bool {
+    /// Records a node's outputs from a start to the next crash.
+    fn record_incarnation(
+        &mut self,
+        outputs: impl IntoIterator<Item = Output>,
+    ) -> Result<(), Mismatch> {
         /// Bounds the work for an index that the simulator has not validated yet.
         const MAX_SKIPPED: usize = 10_000;
 
@@ -69,21 +81,26 @@ impl AppliedCommands {
             match output {
                 Output::Restore(index) => last = index,
                 Output::Apply { index, command } => {
-                    let is_repeated = index <= last && command.is_some();
-                    let mut skipped = (last..index).skip(1).take(MAX_SKIPPED);
-                    let agrees = skipped.all(|at| self.add(at, None)) && self.add(index, command);
-                    if is_repeated || !agrees {
-                        return false;
+                    if index <= last && command.is_some() {
+                        return Err(Mismatch);
                     }
+                    for skipped in (last..index).skip(1).take(MAX_SKIPPED) {
+                        self.record(skipped, None)?;
+                    }
+                    self.record(index, command)?;
                     last = last.max(index);
                 }
                 _ => {}
             }
         }
-        true
+        Ok(())
     }
 
-    fn add(&mut self, index: u64, command: Option<u64>) -> bool {
-        *self.0.entry(index).or_insert(command) == command
+    fn record(&mut self, index: u64, command: Option<u64>) -> Result<(), Mismatch> {
+        let first = *self.0.entry(index).or_insert(command);
+        if first != command {
+            return Err(Mismatch);
+        }
+        Ok(())
     }
 }

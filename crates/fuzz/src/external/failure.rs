@@ -61,8 +61,8 @@ pub enum PanicOrigin {
 /// Selects the failures to report.
 ///
 /// A *pattern* is the key, name or number of a property, the word `liveness`, the key of a
-/// [`Cause`], or else any part of a panic's message or location. There, `N` can stand for all
-/// numbers. Adapter errors are always reported.
+/// [`Cause`], or else any part of a panic's message or location. To match a panic whatever its
+/// numbers, write `N` for each of them. Adapter errors are always reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
@@ -78,8 +78,11 @@ pub struct Filter {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Treatment {
+    /// The failure counts against the run.
     Report,
+    /// The run continues past the failure, if it can.
     Ignore,
+    /// The failure ends the run without failing it.
     SetAside,
 }
 
@@ -152,8 +155,8 @@ impl Failure {
         self.kind == other.kind && self.cause == other.cause
     }
 
-    /// Returns the first line of the description `detail`, with `N` in place of each number or list of
-    /// numbers. As a pattern, it matches one panic, whatever the servers and terms.
+    /// Returns the first line of the description `detail`, with `N` in place of each number or list
+    /// of numbers. As a pattern, it matches one panic, whatever the servers and terms.
     fn signature(detail: &str) -> String {
         let mut signature = String::new();
         for character in detail.lines().next().unwrap_or_default().chars() {
@@ -187,7 +190,7 @@ impl Failure {
             return true;
         }
 
-        // Only a panic has a text that Raftworks does not word itself.
+        // Raftworks words the other failures itself, and a pattern must not depend on that wording.
         matches!(self.kind, FailureKind::Panic(_))
             && (self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern))
     }
@@ -258,7 +261,7 @@ impl Filter {
     }
 
     pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
-        // Only a bug in the library can be a known failure, and each such bug has a target.
+        // Failures without a target, such as adapter errors and hangs, cannot be excluded.
         let Some(target) = failure.kind.shrink_target() else {
             return Treatment::Report;
         };

@@ -49,7 +49,6 @@ pub fn reveal_lost_command(world: &ScenarioWorld) -> Option<Arc<Scenario>> {
     }))
 }
 
-/// Returns a write to the key of the recovery phase.
 pub(crate) fn recovery_write(value: &str) -> Action {
     Action::Write {
         key: RECOVERY_KEY.to_owned(),
@@ -71,7 +70,8 @@ pub(crate) fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
         return;
     }
 
-    // Reads through the log are commands, so they also prepare an established leader for the last.
+    // A leader must serve the final read outside the log only once it has committed a command of
+    // its own. Reads through the log are commands, so delay them until the leader is established.
     let has_reads = world.capabilities().is_some_and(|declared| declared.reads);
     let earliest = if has_reads {
         monitor.recovery.established_at(world)

@@ -6,6 +6,10 @@
 //! scenario and the filter to
 //! [`Shrinker::with_filter`](super::shrink::Shrinker::with_filter). The `raftworks-harness` crate
 //! adds threads, files and reports.
+//!
+//! A property is either a *rule*, which says how Raft works, or a *guarantee*, which its users rely
+//! on. A run can continue past a broken rule, to see whether it leads to *harm*: a violated
+//! guarantee, or a cluster that does not recover.
 
 mod cause;
 mod evidence;
@@ -56,8 +60,8 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Chooses between this run, which ended at a broken rule, and the same run `continued` past the
-    /// rules. Harm takes precedence, and so does a node that has stopped responding.
+    /// Chooses between this run, which ended at a broken rule, and the same run `continued` past
+    /// the rules. Harm takes precedence, and so does a node that has stopped responding.
     #[must_use]
     pub fn or_harm(self, continued: Outcome) -> Outcome {
         if let Some(Failure { kind, .. }) = &continued.failure
@@ -131,9 +135,13 @@ pub struct Monitor<'a> {
     recovery: RecoveryMonitor,
     /// The number of the world's violations that have been handled.
     violations: usize,
+    /// The reported failure that ended the run.
     failure: Option<Failure>,
+    /// See [`Outcome::ignored`].
     ignored: Vec<Failure>,
+    /// See [`Outcome::broken_rules`].
     broken_rules: Vec<Failure>,
+    /// Once this is set, it stays set, and `report` records nothing more.
     is_over: bool,
 }
 
@@ -170,7 +178,11 @@ impl<'a> Monitor<'a> {
         };
         // An undecided liveness check extends the run.
         let is_due = next_time <= until || self.recovery.is_pending();
-        if self.is_over || !is_due || world.step().is_none() {
+        if self.is_over || !is_due {
+            return false;
+        }
+
+        if world.step().is_none() {
             return false;
         }
         self.observe(world);
@@ -230,21 +242,26 @@ impl<'a> Monitor<'a> {
             && self.has_passed_rule()
             && !evidence::shows_harm(world, kind)
         {
-            // A run that has not failed must not count as fully checked, so it ends at the known
-            // failure.
+            // The broken rule may have misled the simulator, so this harm is not reported. If the
+            // user ignores that rule, nothing else fails the run. End it, so that it does not count
+            // as fully checked.
             self.is_over = self.broken_rules.is_empty();
             return;
         }
 
-        if treatment == Treatment::Report && self.filter.passes_rules && kind.is_broken_rule() {
-            return keep_first_of_kind(&mut self.broken_rules, failure);
-        }
-
-        self.is_over = treatment != Treatment::Ignore;
-        if treatment == Treatment::Report {
-            self.failure = Some(failure);
-        } else {
-            keep_first_of_kind(&mut self.ignored, failure);
+        match treatment {
+            Treatment::Report if self.filter.passes_rules && kind.is_broken_rule() => {
+                keep_first_of_kind(&mut self.broken_rules, failure);
+            }
+            Treatment::Report => {
+                self.failure = Some(failure);
+                self.is_over = true;
+            }
+            Treatment::SetAside => {
+                keep_first_of_kind(&mut self.ignored, failure);
+                self.is_over = true;
+            }
+            Treatment::Ignore => keep_first_of_kind(&mut self.ignored, failure),
         }
     }
 

@@ -28,14 +28,15 @@ pub(super) struct UnmetExpectation {
     text: String,
     /// The state that was observed instead.
     actual: ActualState,
-    /// A seed with which the expectation is met.
+    /// A seed with which the expectation is met, if there is one below [`CONTROL_SEEDS`].
     passing_seed: Option<u64>,
     /// Number of clients and request steps.
     requests: usize,
 }
 
 impl UnmetExpectation {
-    /// Finds the first unmet expectation of `scenario`, and removes those that are irrelevant to it.
+    /// Finds the first unmet expectation of `scenario`, and removes those that are irrelevant to
+    /// it.
     pub(super) fn isolate(scenario: &mut Scenario, filter: &Filter) -> Option<UnmetExpectation> {
         let (_, results) = run(scenario, scenario.seed, filter, Run::MAX_EVENTS)?;
         let unmet = results
@@ -172,7 +173,6 @@ fn actual_state(result: &ExpectationResult) -> Option<&ActualState> {
     }
 }
 
-/// Counts the clients and the steps that make a request.
 fn count_requests(scenario: &Scenario) -> usize {
     let requests = scenario
         .steps

@@ -115,8 +115,8 @@ impl Shrinker {
         self.search.is_done()
     }
 
-    /// Drops the steps after the failure. Call this before you abandon an unfinished search, since a
-    /// scenario with steps that are never reached cannot pass.
+    /// Drops the steps after the failure. Call this before you abandon an unfinished search, since
+    /// a scenario with steps that are never reached cannot pass.
     pub fn truncate(&mut self) {
         let search = &mut self.search;
         if let PassResult::Candidate(candidate) =
@@ -175,8 +175,8 @@ impl Shrinker {
     }
 }
 
-/// Runs a candidate, given the number of events that it deserves. Returns the point at which it
-/// fails, or `None` if it does not have the wanted failure.
+/// Runs a candidate, given a budget of events. Returns the point at which it fails, or `None` if it
+/// does not have the wanted failure.
 pub type Oracle<'a> = dyn FnMut(&Arc<Scenario>, u64) -> Option<FailurePoint> + 'a;
 
 /// The passes of a [`Shrinker`], for callers that define failures themselves.
@@ -184,8 +184,9 @@ pub type Oracle<'a> = dyn FnMut(&Arc<Scenario>, u64) -> Option<FailurePoint> + '
 pub struct Search {
     best: Arc<Scenario>,
     failure: FailurePoint,
-    /// Index of the current pass. `cursor` is the position within that pass.
+    /// Index of the current pass in [`PASSES`]. A round runs each of them until it is exhausted.
     pass: usize,
+    /// The number of the candidate that the current pass proposes next.
     cursor: usize,
     /// Whether this round has accepted a candidate, in which case another round follows.
     changed: bool,
@@ -240,7 +241,6 @@ impl Search {
         }
     }
 
-    /// Starts another round, or finishes if this one accepted no candidate.
     fn end_round(&mut self) {
         self.done = !self.changed;
         self.changed = false;
@@ -260,6 +260,7 @@ impl Search {
         if is_external {
             candidate.until = candidate.until.after_us(DELAY_SLACK_US);
         }
+        // Do not trade the original liveness failure for reads that can never succeed.
         if self.failure.missed.is_some()
             && has_lease_reads_without_leases(&candidate)
             && !has_lease_reads_without_leases(&self.best)
@@ -303,8 +304,7 @@ fn print_and_parse(scenario: &Scenario) -> Option<Scenario> {
     })
 }
 
-/// Returns whether a client uses lease reads although leases are disabled. Such reads never
-/// succeed, which would mask the original liveness failure.
+/// Returns whether a client uses lease reads although leases are disabled.
 fn has_lease_reads_without_leases(scenario: &Scenario) -> bool {
     let cluster = &scenario.cluster;
     let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;

@@ -71,7 +71,6 @@ impl Reset {
         }
     }
 
-    /// Returns whether this reset would replace a fixed delay of `cluster` with the default.
     fn undoes_fixed_delay(self, cluster: &ClusterSettings) -> bool {
         let is_fixed = |delay: DelayDistribution| delay.min_us == delay.max_us;
         match self {
@@ -83,7 +82,6 @@ impl Reset {
     }
 }
 
-/// Proposes removing each workload client.
 pub(super) fn remove_client(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if cursor >= best.cluster.clients.len() {
         return PassResult::Exhausted;

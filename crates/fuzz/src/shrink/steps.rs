@@ -13,7 +13,7 @@ const MAX_STEPS_FOR_PAIRS: usize = 40;
 const MAX_CHUNK_LEN: usize = 1024;
 /// Number of steps above which a scenario is worth trying with other seeds.
 const SHORT_SCENARIO_STEPS: usize = 8;
-/// Number of such attempts per round.
+/// Number of other seeds to try per round.
 const RESEED_ATTEMPTS: usize = 600;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
@@ -49,8 +49,10 @@ fn is_text_only(directive: &Directive) -> bool {
     )
 }
 
-/// Proposes removing all steps of one kind, if the servers have threads. Their runs are slow, and
-/// pauses that a failure does not need would suggest a race.
+/// Proposes removing all stalls, all snapshots, or all crashes and restarts at once.
+///
+/// This is only for an implementation whose threads can be stalled. Its runs are slow, and a stall
+/// that the failure does not need would wrongly suggest a race.
 pub(super) fn remove_kind(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     const KINDS: [fn(&Action) -> bool; 3] = [
         |action| matches!(action, Action::Fault(Fault::Stall(..))),
@@ -91,7 +93,6 @@ pub(super) fn remove_chunk(best: &Scenario, _: &FailurePoint, cursor: usize) -> 
     PassResult::Exhausted
 }
 
-/// Proposes removing each step.
 pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if cursor >= best.steps.len() {
         return PassResult::Exhausted;
@@ -99,7 +100,6 @@ pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     remove_range(best, cursor, cursor + 1)
 }
 
-/// The half of a stall that [`narrow_stall`] keeps.
 #[derive(Clone, Copy)]
 enum Half {
     EarlierPoints,
@@ -136,7 +136,9 @@ pub(super) fn narrow_stall(best: &Scenario, _: &FailurePoint, cursor: usize) -> 
         (Half::FirstServers, Selector::Several(servers)) if servers.len() > 1 => {
             servers.truncate(servers.len() / 2);
         }
-        (Half::LastServers, Selector::Several(servers)) => _ = servers.drain(..servers.len() / 2),
+        (Half::LastServers, Selector::Several(servers)) => {
+            servers.drain(..servers.len() / 2);
+        }
         _ => return PassResult::Skip,
     }
 

@@ -29,7 +29,8 @@ pub struct FailurePoint {
     /// Whether a forced reconfiguration lost committed entries or left a lost server running. That
     /// can violate properties even without a bug.
     pub forced_unsafely: bool,
-    /// The kind of failure, if the servers run an external implementation.
+    /// The kind of failure, if it is an unmet expectation or the servers run an external
+    /// implementation.
     pub kind: Option<FailureKind>,
     /// The way in which a safety property or liveness is violated.
     pub cause: Option<Cause>,
@@ -182,7 +183,6 @@ impl ShrinkTarget {
         others
     }
 
-    /// Returns this failure, if it has occurred in `world`.
     fn detect(self, world: &ScenarioWorld) -> Option<FailurePoint> {
         if let ShrinkTarget::Violates(property) = self {
             let violation = world

@@ -46,6 +46,7 @@ pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
         return PassResult::Exhausted;
     }
 
+    // A step without a fixed time counts as being at 0, so it has no gap before it to shorten.
     let time_us = |index: usize| match best.steps[index].when {
         Schedule::At(time) => time.0,
         _ => 0,
@@ -129,7 +130,7 @@ pub(super) fn sort_steps(best: &Scenario, _: &FailurePoint, cursor: usize) -> Pa
     PassResult::change(best, |scenario| {
         scenario.steps.sort_by_key(|step| match step.when {
             Schedule::At(time) => time.after_us(step.delay_us),
-            _ => Time(0),
+            _ => unreachable!("every step has a fixed time"),
         });
     })
 }

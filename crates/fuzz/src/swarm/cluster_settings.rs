@@ -3,6 +3,8 @@
 //!
 //! Most clusters are small and fast, with tight limits and a light workload. They pass through
 //! the most elections, snapshots and membership changes per simulated event.
+//!
+//! `choose` takes equally likely values, and `weighted` takes pairs of a value and its weight.
 
 use raftworks_core::{Backoff, ServerId};
 use raftworks_sim::world::InitialLink;
@@ -14,31 +16,37 @@ use raftworks_sim::{
 use super::rng::SwarmRng;
 use super::{SwarmProfile, membership};
 
-/// Cluster sizes to sample from.
-const SIZES: [u64; 20] = [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 6, 7];
+/// Cluster sizes, each with its relative frequency.
+const SIZES: [(u64, u64); 7] = [(1, 1), (2, 2), (3, 8), (4, 3), (5, 4), (6, 1), (7, 1)];
 
 /// Number of unacknowledged messages per follower in runs that build up backlogs.
 const BACKLOG_WINDOW: u32 = 1_000;
 
-/// Returns random settings for a cluster within the bounds of `profile`.
 pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {
     let (min_servers, max_servers) = profile.servers;
-    let servers = rng.choose(SIZES).clamp(min_servers, max_servers);
+    let servers = rng.weighted(&SIZES).clamp(min_servers, max_servers);
     let max_latency_us = if rng.percent(85) {
         rng.choose([1_500, 3_000, 10_000, 30_000])
     } else {
         rng.choose([60_000, 150_000, 400_000])
     };
-    let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000, 100_000]);
+    let max_write_us = rng.weighted(&[
+        (0, 1),
+        (500, 1),
+        (2_000, 2),
+        (10_000, 2),
+        (30_000, 1),
+        (100_000, 1),
+    ]);
 
     let mut cluster = ClusterSettings {
         servers,
         members: (profile.membership && rng.percent(40)).then(|| membership::initial(rng, servers)),
-        heartbeat_us: rng.choose([50_000, 50_000, 20_000, 100_000]),
+        heartbeat_us: rng.weighted(&[(50_000, 2), (20_000, 1), (100_000, 1)]),
         link: LinkSettings {
             latency: delay(rng, 500, max_latency_us),
-            loss_ppm: rng.choose([0, 0, 0, 20_000, 100_000, 300_000]),
-            duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 400_000]),
+            loss_ppm: rng.weighted(&[(0, 3), (20_000, 1), (100_000, 1), (300_000, 1)]),
+            duplicate_ppm: rng.weighted(&[(0, 4), (100_000, 1), (400_000, 1)]),
             ..LinkSettings::default()
         },
         reorder: true,
@@ -50,7 +58,7 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
     }
 
     let leases = cluster.options.lease_drift_ppm.is_some();
-    let client_count = rng.choose([1, 1, 2, 2, 3]);
+    let client_count = rng.weighted(&[(1, 2), (2, 2), (3, 1)]);
     cluster.clients = (0..client_count).map(|_| client(rng, leases)).collect();
     if rng.percent(3) {
         favor_backlogs(&mut cluster);
@@ -81,7 +89,6 @@ fn favor_backlogs(cluster: &mut ClusterSettings) {
     }
 }
 
-/// Returns a delay that is uniform in `min_us..=max_us` or, less often, log-normal.
 pub(super) fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
     if rng.percent(25) {
         DelayDistribution::log_normal(max_us / 8, max_us / 2)
@@ -100,7 +107,7 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     options.stickiness = options.lease_drift_ppm.is_some() || rng.percent(25);
     options.catch_up = rng.percent(40);
     options.snapshot_every = rng.percent(60).then(|| rng.log_uniform(1, 40));
-    options.trailing = rng.choose([0, 0, 1, 3, 8]);
+    options.trailing = rng.weighted(&[(0, 2), (1, 1), (3, 1), (8, 1)]);
     options.api_fuzzing = rng.percent(50);
     if rng.percent(40) {
         options.poll_delay_us = rng.choose([1_000, 5_000, 20_000, 60_000]);
@@ -131,8 +138,8 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     }
 }
 
-/// Makes even a short lag require a snapshot, which takes many chunks. Independent choices rarely
-/// combine to that.
+/// Makes even a short lag require a snapshot, and a snapshot take many chunks. Settings that are
+/// drawn independently rarely have both effects.
 fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     let options = &mut cluster.options;
     options.snapshot_every = Some(rng.log_uniform(1, 4));
@@ -141,8 +148,8 @@ fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     options.poll_delay_us = rng.choose([0, 5_000, 20_000, 60_000]);
 
     let chunks = rng.choose([1, 2, 4, 16, 128]);
-    let slots = rng.choose([1, 1, 2]);
-    // One window of such chunks can fill a follower's queue of snapshot writes.
+    let slots = rng.weighted(&[(1, 2), (2, 1)]);
+    // One window of one-byte chunks can fill a follower's queue of snapshot writes.
     if chunks > 64 && rng.percent(50) {
         options.chunk_bytes = 1;
     }
@@ -221,7 +228,7 @@ fn is_safe(setting: Setting, cluster: &ClusterSettings, leases: bool) -> bool {
     }
 }
 
-/// Returns a random setting, which may be unsafe. Those that are listed twice are twice as likely.
+/// Returns a random setting, which may not be [safe](is_safe).
 fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let server = ServerId(rng.between(1, servers));
     let on = rng.percent(50);
@@ -239,37 +246,36 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     ]);
     let chunk_bytes = rng.log_uniform(1, 64);
     let load_us = rng.log_uniform(1_000, 500_000);
-    let min_timeout_us = rng.choose([150_000, 150_000, 200_000, 300_000]);
+    let min_timeout_us = rng.weighted(&[(150_000, 2), (200_000, 1), (300_000, 1)]);
+    let cluster_timeout = DelayDistribution::between(min_timeout_us, 2 * min_timeout_us);
 
-    rng.choose([
-        Setting::ElectionTimeout(DelayDistribution::between(
-            min_timeout_us,
-            2 * min_timeout_us,
-        )),
-        Setting::Snapshots(Some(few)),
-        Setting::Trailing(few - 1),
-        Setting::PreVote(on),
-        Setting::CheckQuorum(on),
-        Setting::Stickiness(on),
-        Setting::CatchUp(on),
-        Setting::Backoff(backoff),
-        Setting::Backoff(backoff),
-        Setting::Batch(few),
-        Setting::Batch(1),
-        Setting::Window(few as u32),
-        Setting::Chunk(chunk_bytes),
-        Setting::Chunk(chunk_bytes),
-        Setting::ReadTimeout(few * 200_000),
-        Setting::Apply(few * 250),
-        Setting::Load(load_us),
-        Setting::Override(server, custom),
-        Setting::Limit(ResourceLimit::MessageBytes, bytes),
-        Setting::Limit(ResourceLimit::InFlightBytes, bytes),
-        Setting::Limit(ResourceLimit::UncommittedBytes, bytes),
-        Setting::Limit(ResourceLimit::UncommittedEntries, few),
-        Setting::Limit(ResourceLimit::Reads, few),
-        Setting::Limit(ResourceLimit::Snapshots, 1),
-        Setting::Limit(ResourceLimit::SnapshotParts, few.div_ceil(2)),
+    rng.weighted(&[
+        (Setting::ElectionTimeout(cluster_timeout), 1),
+        (Setting::Snapshots(Some(few)), 1),
+        (Setting::Trailing(few - 1), 1),
+        (Setting::PreVote(on), 1),
+        (Setting::CheckQuorum(on), 1),
+        (Setting::Stickiness(on), 1),
+        (Setting::CatchUp(on), 1),
+        (Setting::Backoff(backoff), 2),
+        (Setting::Batch(few), 1),
+        (Setting::Batch(1), 1),
+        (Setting::Window(few as u32), 1),
+        (Setting::Chunk(chunk_bytes), 2),
+        (Setting::ReadTimeout(few * 200_000), 1),
+        (Setting::Apply(few * 250), 1),
+        (Setting::Load(load_us), 1),
+        (Setting::Override(server, custom), 1),
+        (Setting::Limit(ResourceLimit::MessageBytes, bytes), 1),
+        (Setting::Limit(ResourceLimit::InFlightBytes, bytes), 1),
+        (Setting::Limit(ResourceLimit::UncommittedBytes, bytes), 1),
+        (Setting::Limit(ResourceLimit::UncommittedEntries, few), 1),
+        (Setting::Limit(ResourceLimit::Reads, few), 1),
+        (Setting::Limit(ResourceLimit::Snapshots, 1), 1),
+        (
+            Setting::Limit(ResourceLimit::SnapshotParts, few.div_ceil(2)),
+            1,
+        ),
     ])
 }
 
@@ -290,7 +296,7 @@ fn backoff(rng: &mut SwarmRng) -> Backoff {
 
 /// For some seeds, degrades all links from the start.
 pub(super) fn links(rng: &mut SwarmRng) -> Vec<InitialLink> {
-    let count = rng.choose([0, 0, 0, 0, 1, 2]);
+    let count = rng.weighted(&[(0, 4), (1, 1), (2, 1)]);
     let link = |_| InitialLink {
         from: Selector::All,
         to: Selector::All,
@@ -299,18 +305,40 @@ pub(super) fn links(rng: &mut SwarmRng) -> Vec<InitialLink> {
     (0..count).map(link).collect()
 }
 
-/// Returns a change that makes a link worse in one respect.
+/// The respect in which a link gets worse.
+#[derive(Clone, Copy)]
+enum Degradation {
+    Loss,
+    Duplication,
+    Corruption,
+    Jitter,
+    Bandwidth,
+    Capacity,
+    /// A share of the messages arrives very late.
+    Stragglers,
+}
+
+const DEGRADATIONS: [(Degradation, u64); 7] = [
+    (Degradation::Loss, 1),
+    (Degradation::Duplication, 1),
+    (Degradation::Corruption, 1),
+    (Degradation::Jitter, 1),
+    (Degradation::Bandwidth, 1),
+    (Degradation::Capacity, 1),
+    (Degradation::Stragglers, 2),
+];
+
 pub(super) fn degraded_link(rng: &mut SwarmRng) -> LinkChange {
     let mut change = LinkChange::default();
     let ppm = rng.choose([20_000, 100_000, 400_000]);
-    match rng.between(0, 7) {
-        0 => change.loss_ppm = Some(ppm),
-        1 => change.duplicate_ppm = Some(ppm),
-        2 => change.corrupt_ppm = Some(ppm),
-        3 => change.jitter_us = Some(rng.log_uniform(1_000, 100_000)),
-        4 => change.bandwidth = Some(rng.choose([5_000, 20_000, 100_000])),
-        5 => change.capacity = Some(rng.between(2, 20) as u32),
-        _ => {
+    match rng.weighted(&DEGRADATIONS) {
+        Degradation::Loss => change.loss_ppm = Some(ppm),
+        Degradation::Duplication => change.duplicate_ppm = Some(ppm),
+        Degradation::Corruption => change.corrupt_ppm = Some(ppm),
+        Degradation::Jitter => change.jitter_us = Some(rng.log_uniform(1_000, 100_000)),
+        Degradation::Bandwidth => change.bandwidth = Some(rng.choose([5_000, 20_000, 100_000])),
+        Degradation::Capacity => change.capacity = Some(rng.between(2, 20) as u32),
+        Degradation::Stragglers => {
             let max_us = rng.choose([100_000, 500_000, 3_000_000]);
             change.stragglers = Some((ppm, DelayDistribution::between(10_000, max_us)));
         }
@@ -319,9 +347,9 @@ pub(super) fn degraded_link(rng: &mut SwarmRng) -> LinkChange {
 }
 
 pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
-    let mut pause_us = rng.choose([10_000, 30_000, 30_000, 100_000, 100_000, 400_000]);
+    let mut pause_us = rng.weighted(&[(10_000, 1), (30_000, 2), (100_000, 2), (400_000, 1)]);
     let is_open_loop = rng.percent(20);
-    let mut timeout_us = rng.choose([40_000, 100_000, 100_000, 300_000, 1_000_000]);
+    let mut timeout_us = rng.weighted(&[(40_000, 1), (100_000, 2), (300_000, 1), (1_000_000, 1)]);
 
     // Throttle open-loop clients. They could otherwise exceed the cluster's capacity and amplify
     // the load with retries, which is an overload and not a bug.
@@ -330,16 +358,16 @@ pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
         timeout_us = u64::max(timeout_us, 1_000_000);
     }
 
-    let cas_ppm = rng.choose([0, 0, 200_000]);
+    let cas_ppm = rng.weighted(&[(0, 2), (200_000, 1)]);
     ClientSettings {
         think_time: DelayDistribution::between(pause_us / 10, pause_us),
         start_us: 0,
         timeout_us,
         colocated_with: None,
-        reads_ppm: rng.choose([0, 0, 300_000, 600_000, 1_000_000 - cas_ppm]),
+        reads_ppm: rng.weighted(&[(0, 2), (300_000, 1), (600_000, 1), (1_000_000 - cas_ppm, 1)]),
         read_mode: read_mode(rng, leases),
         cas_ppm,
-        keys: rng.choose([1, 1, 3, 10]),
+        keys: rng.weighted(&[(1, 2), (3, 1), (10, 1)]),
         key_distribution: rng.choose([
             KeyDistribution::Uniform,
             KeyDistribution::Zipf,
@@ -347,8 +375,8 @@ pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
         ]),
         open_loop_limit: is_open_loop.then_some(8),
         retry: rng.percent(85),
-        abandon_ppm: rng.choose([0, 0, 50_000]),
-        duplicate_ppm: rng.choose([0, 0, 100_000]),
+        abandon_ppm: rng.weighted(&[(0, 2), (50_000, 1)]),
+        duplicate_ppm: rng.weighted(&[(0, 2), (100_000, 1)]),
     }
 }
 
@@ -357,11 +385,6 @@ pub(super) fn read_mode(rng: &mut SwarmRng, leases: bool) -> ReadMode {
     if leases && rng.percent(75) {
         ReadMode::Lease
     } else {
-        rng.choose([
-            ReadMode::Index,
-            ReadMode::Index,
-            ReadMode::Index,
-            ReadMode::Log,
-        ])
+        rng.weighted(&[(ReadMode::Index, 3), (ReadMode::Log, 1)])
     }
 }

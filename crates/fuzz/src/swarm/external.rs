@@ -3,6 +3,8 @@
 //! It uses only the features that the implementation declares, and only faults that Raft
 //! tolerates. Runs are short and dense: a few servers, and a few seconds of faults. Such runs reach
 //! the most distinct states per event, and their failures shrink to a few steps.
+//!
+//! `choose` takes equally likely values, and `weighted` takes pairs of a value and its weight.
 
 use std::sync::Arc;
 
@@ -21,8 +23,8 @@ use super::{cluster_settings, inject_faults};
 use crate::external::last_requests::{RECOVERY_KEY, read_back, recovery_write};
 use crate::external::{Filter, Monitor, Outcome};
 
-/// Cluster sizes to sample from.
-const SIZES: [u64; 20] = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5];
+/// Cluster sizes, each with its relative frequency.
+const SIZES: [(u64, u64); 5] = [(1, 1), (2, 1), (3, 11), (4, 2), (5, 5)];
 
 /// Maximum duration of the fault injection phase, in microseconds.
 const MAX_CHAOS_US: u64 = 4_000_000;
@@ -61,7 +63,6 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
     monitor.finish(world, Vec::new())
 }
 
-/// A cluster at the end of its faults.
 struct AfterFaults {
     world: ScenarioWorld,
     /// The time at which the recovery phase starts.
@@ -153,24 +154,29 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
 /// counts ticks can honor both.
 fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     let servers = cluster_size(rng, capabilities);
-    let max_latency_us = rng.choose([
-        1_500, 3_000, 10_000, 10_000, 30_000, 30_000, 60_000, 150_000,
+    let max_latency_us = rng.weighted(&[
+        (1_500, 1),
+        (3_000, 1),
+        (10_000, 2),
+        (30_000, 2),
+        (60_000, 1),
+        (150_000, 1),
     ]);
-    let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000]);
+    let max_write_us = rng.weighted(&[(0, 1), (500, 1), (2_000, 2), (10_000, 2), (30_000, 1)]);
     let options = options(rng, capabilities);
     let leases = options.lease_drift_ppm.is_some();
-    let client_count = rng.choose([0, 1, 1, 1, 1, 2, 2, 3]);
+    let client_count = rng.weighted(&[(0, 1), (1, 4), (2, 2), (3, 1)]);
     let has_spares = capabilities.membership != MembershipModel::Fixed && rng.percent(40);
 
     let mut cluster = ClusterSettings {
         servers,
         members: has_spares.then(|| members(rng, servers, capabilities)),
         options,
-        heartbeat_us: rng.choose([50_000, 50_000, 50_000, 30_000]),
+        heartbeat_us: rng.weighted(&[(50_000, 3), (30_000, 1)]),
         link: LinkSettings {
             latency: cluster_settings::delay(rng, 500, max_latency_us),
-            loss_ppm: rng.choose([0, 0, 0, 20_000, 100_000, 300_000]),
-            duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 300_000]),
+            loss_ppm: rng.weighted(&[(0, 3), (20_000, 1), (100_000, 1), (300_000, 1)]),
+            duplicate_ppm: rng.weighted(&[(0, 4), (100_000, 1), (300_000, 1)]),
             ..LinkSettings::default()
         },
         reorder: true,
@@ -198,14 +204,15 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
 /// Picks a cluster size, and moves it to a nearby one that the implementation supports.
 fn cluster_size(rng: &mut SwarmRng, capabilities: Capabilities) -> u64 {
     let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
-    let servers = rng.choose(SIZES).min(max_servers).max(min_servers);
+    let servers = rng.weighted(&SIZES).min(max_servers).max(min_servers);
     [servers, servers + 1, servers - 1]
         .into_iter()
         .find(|&size| capabilities.supports_size(size))
         .unwrap_or(servers)
 }
 
-/// Keeps the shortest election timeout, and gives the other times a library's proportions.
+/// Sets the longest election timeout and the heartbeat interval, so that they have the same ratios
+/// to the shortest election timeout as in the library's own `timeouts`.
 fn adopt_proportions(cluster: &mut ClusterSettings, timeouts: Timeouts) {
     let min_us = cluster.election_timeout.min_us;
     let scale = |us: u64| {
@@ -224,7 +231,7 @@ fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
         // Several libraries base their leases on CheckQuorum.
         check_quorum: capabilities.check_quorum && (leases || rng.percent(50)),
         snapshot_every: snapshots.then(|| rng.log_uniform(1, 30)),
-        batch: rng.choose([64, 64, 64, 4, 2, 1]),
+        batch: rng.weighted(&[(64, 3), (4, 1), (2, 1), (1, 1)]),
         ..Options::default()
     }
 }
@@ -248,9 +255,9 @@ fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> Memb
 
 /// Appends the recovery phase, and returns the time of its last step.
 ///
-/// It heals the cluster and sends a write. In between, it may crash a minority permanently, because a
-/// spare server can hide that the others are stuck. Some runs end with requests to a cluster that has
-/// long been healthy, which must answer each of them.
+/// It heals the cluster and sends a write. In between, it may crash a minority permanently, because
+/// a spare server can hide that the others are stuck. Some runs end with requests to a cluster that
+/// has long been healthy, which must answer each of them.
 fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
     let mut voters = world.resolve(&Selector::Voters);
     let tolerated = voters.len().saturating_sub(1) / 2;
@@ -258,9 +265,15 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     world.append_step(time, Action::SettleAll);
 
     if tolerated > 0 && rng.percent(60) {
-        let take_one = |_| Some(voters.remove(rng.index(voters.len())?));
-        let mut lost: Vec<ServerId> = (0..tolerated).filter_map(take_one).collect();
+        let mut lost = Vec::new();
+        while lost.len() < tolerated
+            && let Some(index) = rng.index(voters.len())
+        {
+            lost.push(voters.remove(index));
+        }
         lost.sort_unstable();
+
+        // Sometimes crash the leader instead, at once or after it has had time to be elected.
         let (target, delay_us) = if rng.percent(30) {
             (Selector::Leader, rng.choose([0, 400_000]))
         } else {

@@ -1,5 +1,11 @@
 //! Generates one fault or administrative action that is possible in the cluster's current state,
 //! together with the actions that repair it.
+//!
+//! A generator picks its victims, builds an [`Injection`], and names the server that it is aimed
+//! at. That server becomes the [`Focus`], so that further faults tend to hit it too.
+//!
+//! Decisions between two cases have a probability in percent. Those between more cases are tables
+//! of `(case, weight)`, unless the cases are equally likely.
 
 use raftworks_core::ServerId;
 use raftworks_scenario::ScenarioWorld;
@@ -20,30 +26,49 @@ const KEY: &str = "x";
 /// A type of fault or administrative action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum FaultKind {
+    /// Servers crash, which may lose or tear their pending writes.
     Crash,
+    /// A server freezes, but keeps its memory.
     Pause,
+    /// Servers take longer to process each input.
     Slow,
+    /// External nodes stop applying entries, while Raft keeps running.
     PauseApply,
+    /// Single threads of external nodes are paused.
     Stall,
+    /// A server that is not a leader times out or campaigns.
     Election,
+    /// Links lose new messages, in one direction.
     Cut,
+    /// Links hold their messages back, in one direction.
     Clog,
+    /// The cluster splits in two.
     Partition,
+    /// Links go down and up periodically.
     Flap,
+    /// The network becomes a bridge, a ring or a chain.
     Shape,
+    /// Links get worse in one respect, such as loss or bandwidth.
     Degrade,
     /// One message is held, and released much later.
     Hold,
     /// One message is dropped, duplicated, delayed or delivered early.
     Message,
+    /// Disks become slow, stuck, full, failing or corrupt.
     Disk,
+    /// Clocks jump, stop or change their rate.
     Clock,
+    /// A leader is asked to hand over its leadership.
     Transfer,
+    /// Servers are asked to take a snapshot.
     Snapshot,
+    /// A setting changes while the cluster runs.
     Switch,
+    /// A leader is asked to change the configuration.
     MembershipChange,
+    /// The user's client sends a read, a write or a compare-and-set.
     Request,
-    /// A write to the leader, or a read from a server that has missed the latest commit.
+    /// A write to the leader, or a read from a server that is still in an earlier term.
     Probe,
 }
 
@@ -72,6 +97,83 @@ pub(super) const FAULT_KINDS: [(FaultKind, u64); 21] = [
     (FaultKind::Stall, 7),
 ];
 
+/// The servers that are preferred as the victim of a fault.
+#[derive(Clone, Copy)]
+enum Favored {
+    InFocus,
+    /// The servers that consider themselves leader, including deposed ones.
+    Leaders,
+    Nobody,
+}
+
+const FAVORED: [(Favored, u64); 3] = [
+    (Favored::InFocus, 4),
+    (Favored::Leaders, 3),
+    (Favored::Nobody, 3),
+];
+
+/// The servers that a fault hits together with its first victim.
+#[derive(Clone, Copy)]
+enum Spread {
+    Alone,
+    AboutHalf,
+    Everyone,
+}
+
+const SPREADS: [(Spread, u64); 3] = [
+    (Spread::Alone, 6),
+    (Spread::AboutHalf, 1),
+    (Spread::Everyone, 1),
+];
+
+#[derive(Clone, Copy)]
+enum Shape {
+    Bridge,
+    Ring,
+    Chain,
+}
+
+#[derive(Clone, Copy)]
+enum MessageFault {
+    Duplicate,
+    DeliverEarly,
+    Delay,
+    Drop,
+}
+
+const MESSAGE_FAULTS: [(MessageFault, u64); 4] = [
+    (MessageFault::Duplicate, 1),
+    (MessageFault::DeliverEarly, 1),
+    (MessageFault::Delay, 1),
+    (MessageFault::Drop, 2),
+];
+
+const SLOW_DISK: DiskFault = DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000));
+
+const DISK_FAULTS: [(DiskFault, u64); 5] = [
+    (SLOW_DISK, 2),
+    (DiskFault::Stuck, 3),
+    (DiskFault::Full, 1),
+    (DiskFault::Failing, 1),
+    (DiskFault::Corrupt, 1),
+];
+
+#[derive(Clone, Copy)]
+enum RequestKind {
+    /// Repeats the user's pending request, or writes if there is none.
+    SendAgain,
+    Write,
+    CompareAndSet,
+    Read,
+}
+
+const REQUEST_KINDS: [(RequestKind, u64); 4] = [
+    (RequestKind::SendAgain, 1),
+    (RequestKind::Write, 2),
+    (RequestKind::CompareAndSet, 1),
+    (RequestKind::Read, 6),
+];
+
 /// The subject of a recent event. Faults are aimed at it more often than at anything else.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Focus {
@@ -84,6 +186,8 @@ pub(super) struct Focus {
 pub(super) struct Injection {
     pub(super) actions: Vec<Action>,
     pub(super) repairs: Vec<Action>,
+    /// The server that becomes the focus, or `None` to leave the focus where it is.
+    victim: Option<ServerId>,
 }
 
 impl Injection {
@@ -91,13 +195,32 @@ impl Injection {
         Injection {
             actions: vec![action],
             repairs: repairs.into(),
+            victim: None,
         }
     }
 
-    /// Creates an injection that needs no repair.
-    fn once(action: Action) -> Injection {
+    fn without_repair(action: Action) -> Injection {
         Injection::new(action, [])
     }
+
+    fn aimed_at(mut self, victim: ServerId) -> Injection {
+        self.victim = Some(victim);
+        self
+    }
+}
+
+/// Servers that suffer a fault together.
+struct Group {
+    /// The member that was picked first. The others joined it at random.
+    victim: ServerId,
+    target: Selector,
+}
+
+/// Links in one direction between `victim` and its peers. Either `from` or `to` is the victim.
+struct Links {
+    victim: ServerId,
+    from: Selector,
+    to: Selector,
 }
 
 /// Generator for a single fault.
@@ -108,10 +231,7 @@ pub(super) struct FaultGenerator<'a> {
     original: &'a ClusterSettings,
     /// The servers that are not permanently lost.
     servers: &'a [ServerId],
-    /// The preferred target.
     focus: Focus,
-    /// The server that [`Self::host`] has picked.
-    chosen: Option<ServerId>,
 }
 
 impl<'a> FaultGenerator<'a> {
@@ -128,7 +248,6 @@ impl<'a> FaultGenerator<'a> {
             original,
             servers,
             focus,
-            chosen: None,
         }
     }
 
@@ -140,8 +259,8 @@ impl<'a> FaultGenerator<'a> {
             FaultKind::Pause => self.pause(),
             FaultKind::Slow => self.slow(),
             FaultKind::PauseApply => self.pause_apply(),
-            FaultKind::Stall => self.stall().map(Injection::once),
-            FaultKind::Election => self.election().map(Injection::once),
+            FaultKind::Stall => self.stall(),
+            FaultKind::Election => self.election(),
             FaultKind::Cut => self.cut(),
             FaultKind::Clog => self.clog(),
             FaultKind::Partition => self.partition(),
@@ -149,71 +268,75 @@ impl<'a> FaultGenerator<'a> {
             FaultKind::Shape => self.shape(),
             FaultKind::Degrade => self.degrade(),
             FaultKind::Hold => self.hold(),
-            FaultKind::Message => self.message_fault().map(Injection::once),
+            FaultKind::Message => self.message_fault(),
             FaultKind::Disk => self.disk_fault(),
             FaultKind::Clock => self.clock_fault(),
-            FaultKind::Transfer => self.transfer().map(Injection::once),
-            FaultKind::Snapshot => self.snapshot().map(Injection::once),
+            FaultKind::Transfer => self.transfer(),
+            FaultKind::Snapshot => self.snapshot(),
             FaultKind::Switch => self.switch(),
-            FaultKind::MembershipChange => self.membership_change().map(Injection::once),
+            FaultKind::MembershipChange => self.membership_change(),
             FaultKind::Request => self.request(),
             FaultKind::Probe => self.probe(),
         }?;
 
         let next_focus = Focus {
-            server: self.chosen.or(self.focus.server),
+            server: injection.victim.or(self.focus.server),
             message: self.focus.message,
         };
         Some((injection, next_focus))
     }
 
     fn pause(&mut self) -> Option<Injection> {
-        let target = Selector::from(self.host(Host::is_running)?.id());
+        let victim = self.pick_host(Host::is_running)?.id();
+        let target = Selector::from(victim);
         let resume = Action::Resume(target.clone());
-        Some(Injection::new(Action::Pause(target), [resume]))
+        Some(Injection::new(Action::Pause(target), [resume]).aimed_at(victim))
     }
 
     fn slow(&mut self) -> Option<Injection> {
-        let target = self.group(|host| host.slow_us() == 0)?;
+        let Group { victim, target } = self.pick_group(|host| host.slow_us() == 0)?;
         let slow = |target, us| Action::Fault(Fault::Slow { target, us });
         let us = self.rng.between(500, 5_000);
-        Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]))
+        Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]).aimed_at(victim))
     }
 
     fn pause_apply(&mut self) -> Option<Injection> {
-        let target = self.group(|host| host.is_running() && !host.is_apply_paused())?;
+        let Group { victim, target } =
+            self.pick_group(|host| host.is_running() && !host.is_apply_paused())?;
         let resume = Action::Fault(Fault::ResumeApply(target.clone()));
         let pause = Action::Fault(Fault::PauseApply(target));
-        Some(Injection::new(pause, [resume]))
+        Some(Injection::new(pause, [resume]).aimed_at(victim))
     }
 
-    fn snapshot(&mut self) -> Option<Action> {
-        let target = self.group(|host| {
+    fn snapshot(&mut self) -> Option<Injection> {
+        let Group { victim, target } = self.pick_group(|host| {
             let covered = host.node().snapshot().map(|snapshot| snapshot.last.index);
             host.is_running() && host.node().last_applied() > covered.unwrap_or_default()
         })?;
-        Some(Action::Snapshot(target))
+        Some(Injection::without_repair(Action::Snapshot(target)).aimed_at(victim))
     }
 
     /// Changes a setting. One that may prevent progress is restored later.
     fn switch(&mut self) -> Option<Injection> {
         if self.rng.percent(30) {
-            let snapshot = self.host(|_| true)?.node().snapshot();
+            let host = self.pick_host(|_| true)?;
+            let snapshot = host.node().snapshot();
             let bytes = snapshot.map_or(0, |snapshot| snapshot.size_bytes);
             let settings = cluster_settings::temporary_setting(self.rng, self.original, bytes);
             let [switch, restore] = settings.map(Action::Switch);
-            return Some(Injection::new(switch, [restore]));
+            return Some(Injection::new(switch, [restore]).aimed_at(host.id()));
         }
 
         let leases = self.lease_drift_ppm().is_some();
         let setting = cluster_settings::setting(self.rng, self.world.settings(), leases);
-        Some(Injection::once(Action::Switch(setting)))
+        Some(Injection::without_repair(Action::Switch(setting)))
     }
 
     /// Pauses threads for anything from one message delay to a whole election.
-    fn stall(&mut self) -> Option<Action> {
-        let target = self.group(Host::is_running)?;
+    fn stall(&mut self) -> Option<Injection> {
+        let Group { victim, target } = self.pick_group(Host::is_running)?;
 
+        // Pause at all scheduling points, or at those in a random half or quarter of their range.
         let parts = self.rng.choose([1, 2, 4]);
         let width = (Stall::LAST_POINT + 1) / parts;
         let first_point = width * self.rng.between(0, parts - 1);
@@ -222,62 +345,8 @@ impl<'a> FaultGenerator<'a> {
             first_point,
             last_point: first_point + width - 1,
         };
-        Some(Action::Fault(Fault::Stall(target, stall)))
-    }
-
-    /// Returns the drift bound that clocks must respect, even while leases are switched off.
-    fn lease_drift_ppm(&self) -> Option<u32> {
-        [self.original, self.world.settings()]
-            .into_iter()
-            .filter_map(|cluster| cluster.options.lease_drift_ppm)
-            .min()
-    }
-
-    fn eligible(&self, is_eligible: impl Fn(&Host) -> bool) -> Vec<ServerId> {
-        let mut servers = self.servers.to_vec();
-        servers.retain(|&id| self.world.host(id).is_some_and(&is_eligible));
-        servers
-    }
-
-    /// Picks an eligible server. Favors the one in focus, and then leaders, including deposed ones.
-    fn host(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<&'a Host> {
-        let focus = self.focus.server;
-        let favored = match self.rng.between(0, 9) {
-            0..=3 => self.eligible(|host| is_eligible(host) && Some(host.id()) == focus),
-            4..=6 => self.eligible(|host| is_eligible(host) && host.is_leader()),
-            _ => Vec::new(),
-        };
-        let id = match self.rng.pick(&favored) {
-            Some(id) => id,
-            None => self.rng.pick(&self.eligible(is_eligible))?,
-        };
-
-        self.chosen = Some(id);
-        self.world.host(id)
-    }
-
-    /// Picks one eligible server or, less often, several or all that fail together.
-    fn group(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<Selector> {
-        let first = self.host(&is_eligible)?.id();
-        let percent = self.rng.choose([0, 0, 0, 0, 0, 0, 50, 100]);
-        let mut group = self.eligible(is_eligible);
-        group.retain(|&id| id == first || self.rng.percent(percent));
-        Some(select(&group))
-    }
-
-    /// Returns whether a copy of the server accepts `input`. An external node cannot be copied, so
-    /// it gets every input that involves a voter.
-    fn accepts(&self, host: &Host, input: NodeInput) -> bool {
-        let Some(core) = host.node().as_core() else {
-            let server = match input {
-                NodeInput::TransferLeadership(target) => target,
-                _ => host.id(),
-            };
-            return host.node().configuration().is_voter(server);
-        };
-
-        let now = host.clock().local_time(self.world.now());
-        core.clone().step(now, input) == NodeReply::Accepted
+        let action = Action::Fault(Fault::Stall(target, stall));
+        Some(Injection::without_repair(action).aimed_at(victim))
     }
 
     fn crash(&mut self) -> Option<Injection> {
@@ -288,16 +357,16 @@ impl<'a> FaultGenerator<'a> {
             return Some(Injection::new(Action::Crash(select(&writing)), [restart]));
         }
 
-        let target = self.group(Host::is_up)?;
+        let Group { victim, target } = self.pick_group(Host::is_up)?;
         let restart = Action::Restart(target.clone());
-        let host = self.world.host(self.chosen?)?;
+        let host = self.world.host(victim)?;
         let surviving = self.surviving_writes(host);
         let crash = if surviving.writes > 0 || surviving.torn {
             Action::Fault(Fault::Crash { target, surviving })
         } else {
             Action::Crash(target)
         };
-        Some(Injection::new(crash, [restart]))
+        Some(Injection::new(crash, [restart]).aimed_at(victim))
     }
 
     /// Decides how many of the pending writes of `host` survive its crash, and whether one is torn.
@@ -321,8 +390,8 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    fn election(&mut self) -> Option<Action> {
-        let host = self.host(|host| host.is_running() && !host.is_leader())?;
+    fn election(&mut self) -> Option<Injection> {
+        let host = self.pick_host(|host| host.is_running() && !host.is_leader())?;
 
         // With PreVote, a timeout alone rarely starts a new term.
         let (input, action) = if host.node().as_core().is_some() && self.rng.percent(70) {
@@ -333,49 +402,31 @@ impl<'a> FaultGenerator<'a> {
         if !self.accepts(host, input) {
             return None;
         }
-        Some(action)
-    }
-
-    /// Picks the links from or to one server: all of them, or a single one.
-    fn links(&mut self) -> Option<(Selector, Selector)> {
-        let id = self.host(|_| true)?.id();
-        let others = self.eligible(|host| host.id() != id);
-        let peer = self.rng.pick(&others)?;
-        let peers = if self.rng.percent(50) {
-            select(&others)
-        } else {
-            peer.into()
-        };
-
-        Some(if self.rng.percent(50) {
-            (id.into(), peers)
-        } else {
-            (peers, id.into())
-        })
+        Some(Injection::without_repair(action).aimed_at(host.id()))
     }
 
     fn cut(&mut self) -> Option<Injection> {
-        let (from, to) = self.links()?;
+        let Links { victim, from, to } = self.pick_links()?;
         let cut = Action::Cut {
             from: from.clone(),
             to: to.clone(),
             in_flight: InFlightPolicy::Deliver,
         };
-        Some(Injection::new(cut, [Action::Restore { from, to }]))
+        Some(Injection::new(cut, [Action::Restore { from, to }]).aimed_at(victim))
     }
 
     fn clog(&mut self) -> Option<Injection> {
-        let (from, to) = self.links()?;
+        let Links { victim, from, to } = self.pick_links()?;
         let clog = Action::Fault(Fault::Clog {
             from: from.clone(),
             to: to.clone(),
         });
         let unclog = Action::Fault(Fault::Unclog { from, to });
-        Some(Injection::new(clog, [unclog]))
+        Some(Injection::new(clog, [unclog]).aimed_at(victim))
     }
 
     fn flap(&mut self) -> Option<Injection> {
-        let (from, to) = self.links()?;
+        let Links { victim, from, to } = self.pick_links()?;
         let flap = Action::Fault(Fault::Flap {
             from: from.clone(),
             to: to.clone(),
@@ -384,21 +435,19 @@ impl<'a> FaultGenerator<'a> {
                 up_ppm: self.rng.between(1, 9) as u32 * 100_000,
             },
         });
-        Some(Injection::new(flap, [Action::Restore { from, to }]))
+        Some(Injection::new(flap, [Action::Restore { from, to }]).aimed_at(victim))
     }
 
     fn degrade(&mut self) -> Option<Injection> {
-        let (from, to) = self.links()?;
+        let Links { victim, from, to } = self.pick_links()?;
         let change = cluster_settings::degraded_link(self.rng);
         let repair = Action::SetLink {
             from: from.clone(),
             to: to.clone(),
             change: self.revert(&change),
         };
-        Some(Injection::new(
-            Action::SetLink { from, to, change },
-            [repair],
-        ))
+        let degrade = Action::SetLink { from, to, change };
+        Some(Injection::new(degrade, [repair]).aimed_at(victim))
     }
 
     /// Returns the change that resets what `change` sets to the cluster's link settings.
@@ -420,66 +469,46 @@ impl<'a> FaultGenerator<'a> {
 
     /// Separates one server, sometimes with a few others, from the rest.
     fn partition(&mut self) -> Option<Injection> {
-        let id = self.host(|_| true)?.id();
+        let id = self.pick_host(|_| true)?.id();
         let mut side = self.eligible(|host| host.id() != id);
 
         // Reserve one server for the other side, which must not be empty.
         let opposite = self.rng.pick(&side)?;
-        let percent = self.rng.choose([0, 40]);
-        side.retain(|&other| other != opposite && self.rng.percent(percent));
+        let join_percent = self.rng.choose([0, 40]);
+        side.retain(|&other| other != opposite && self.rng.percent(join_percent));
         side.push(id);
         side.sort_unstable();
 
         let side = side.into_iter().map(Selector::Server).collect();
         let partition =
             Action::Partition(vec![side, vec![Selector::Rest]], InFlightPolicy::Deliver);
-        Some(Injection::new(partition, [Action::Heal]))
+        Some(Injection::new(partition, [Action::Heal]).aimed_at(id))
     }
 
     fn shape(&mut self) -> Option<Injection> {
-        let topology = match self.rng.between(0, 2) {
-            0 => Topology::Bridge(self.host(|_| true)?.id().into()),
-            1 => Topology::Ring,
-            _ => Topology::Chain,
+        let shape = self.rng.choose([Shape::Bridge, Shape::Ring, Shape::Chain]);
+        let (topology, victim) = match shape {
+            Shape::Bridge => {
+                let bridge = self.pick_host(|_| true)?.id();
+                (Topology::Bridge(bridge.into()), Some(bridge))
+            }
+            Shape::Ring => (Topology::Ring, None),
+            Shape::Chain => (Topology::Chain, None),
         };
 
         // Two servers have only one link, so every shape leaves them connected.
         if self.servers.len() <= 2 {
             return None;
         }
-        let shape = Action::Fault(Fault::Shape(topology));
-        Some(Injection::new(shape, [Action::Heal]))
-    }
-
-    /// Picks a message between servers: the one in focus, or else one of a random kind, so that
-    /// heartbeats do not crowd out the rare kinds.
-    fn message(&mut self) -> Option<MessageId> {
-        let mut ids = Vec::new();
-        for message in self.world.in_flight_messages() {
-            let moving = message.held_at.is_none() && message.outcome == DeliveryOutcome::Arrives;
-            let receiver = message.id.servers().and_then(|(_, to)| self.world.host(to));
-            if moving && receiver.is_some_and(Host::is_running) {
-                ids.push(message.id);
-            }
-        }
-
-        if let Some(id) = self.focus.message.filter(|id| ids.contains(id)) {
-            return Some(id);
-        }
-
-        let mut kinds = Vec::new();
-        for id in &ids {
-            if !kinds.contains(&id.kind) {
-                kinds.push(id.kind);
-            }
-        }
-        let kind = self.rng.pick(&kinds)?;
-        ids.retain(|id| id.kind == kind);
-        self.rng.pick(&ids)
+        let action = Action::Fault(Fault::Shape(topology));
+        Some(Injection {
+            victim,
+            ..Injection::new(action, [Action::Heal])
+        })
     }
 
     fn hold(&mut self) -> Option<Injection> {
-        let id = self.message()?;
+        let id = self.pick_message()?;
         let mut hold = Injection::new(Action::Hold(id), [Action::Release(id)]);
         // If a copy arrives on time, the protocol moves on and the original becomes stale.
         if self.rng.percent(30) {
@@ -488,59 +517,53 @@ impl<'a> FaultGenerator<'a> {
         Some(hold)
     }
 
-    fn message_fault(&mut self) -> Option<Action> {
-        let id = self.message()?;
-        Some(match self.rng.between(0, 4) {
-            0 => Action::Duplicate(id),
-            1 => Action::Fault(Fault::Deliver(id)),
-            2 => Action::Fault(Fault::Delay(id, self.rng.log_uniform(1_000, 300_000))),
-            _ => Action::Drop(id),
-        })
+    fn message_fault(&mut self) -> Option<Injection> {
+        let id = self.pick_message()?;
+        let action = match self.rng.weighted(&MESSAGE_FAULTS) {
+            MessageFault::Duplicate => Action::Duplicate(id),
+            MessageFault::DeliverEarly => Action::Fault(Fault::Deliver(id)),
+            MessageFault::Delay => {
+                Action::Fault(Fault::Delay(id, self.rng.log_uniform(1_000, 300_000)))
+            }
+            MessageFault::Drop => Action::Drop(id),
+        };
+        Some(Injection::without_repair(action))
     }
 
     fn disk_fault(&mut self) -> Option<Injection> {
-        let target = self.group(|_| true)?;
-        let slow = DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000));
-        let fault = self.rng.choose([
-            slow,
-            slow,
-            DiskFault::Stuck,
-            DiskFault::Stuck,
-            DiskFault::Stuck,
-            DiskFault::Full,
-            DiskFault::Failing,
-            DiskFault::Corrupt,
-        ]);
+        let Group { victim, target } = self.pick_group(|_| true)?;
+        let fault = self.rng.weighted(&DISK_FAULTS);
 
         let disk = |fault| {
             let target = target.clone();
             Action::Fault(Fault::Disk { target, fault })
         };
         let mut injection = Injection::new(disk(fault), [disk(DiskFault::Healthy)]);
+        // These faults can leave a server down, which a healthy disk alone does not undo.
         if matches!(fault, DiskFault::Failing | DiskFault::Corrupt) {
             injection.repairs.push(Action::Restart(target));
         }
-        Some(injection)
+        Some(injection.aimed_at(victim))
     }
 
     /// Generates a clock fault. With leases, whose safety depends on the drift bound, it makes a
     /// clock as fast or as slow as that bound allows.
     fn clock_fault(&mut self) -> Option<Injection> {
-        let target = self.group(|_| true)?;
+        let Group { victim, target } = self.pick_group(|_| true)?;
         let clock = |fault| {
             let target = target.clone();
             Action::Fault(Fault::Clock { target, fault })
         };
 
         if let Some(drift_ppm) = self.lease_drift_ppm() {
-            // Solves (1000 + skew) / (1000 - skew) = 1 + drift.
+            // Rates are in thousandths. This solves (1000 + skew) / (1000 - skew) = 1 + drift.
             let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
             let rate = ClockFault::Rate(self.rng.choose([1_000 - skew, 1_000 + skew]));
             // A bound this tight leaves no room for a fault.
             if skew == 0 {
                 return None;
             }
-            return Some(Injection::once(clock(rate)));
+            return Some(Injection::without_repair(clock(rate)).aimed_at(victim));
         }
 
         let us = self.rng.log_uniform(1_000, 2_000_000);
@@ -551,42 +574,37 @@ impl<'a> FaultGenerator<'a> {
             ClockFault::Rate(0),
             ClockFault::Rate(rate),
         ]);
-        Some(Injection::new(clock(fault), [clock(ClockFault::Reset)]))
+        Some(Injection::new(clock(fault), [clock(ClockFault::Reset)]).aimed_at(victim))
     }
 
-    /// Picks a running server that considers itself leader. Also returns the selector for it, which
-    /// is `None` for the current leader.
-    fn leader(&mut self) -> Option<(&'a Host, Option<Selector>)> {
-        let leader = self.host(|host| host.is_running() && host.is_leader())?;
-        if self.world.leader() == Some(leader.id()) {
-            return Some((leader, None));
-        }
-        Some((leader, Some(leader.id().into())))
-    }
-
-    fn transfer(&mut self) -> Option<Action> {
-        let (leader, by) = self.leader()?;
-        // The leader only performs the transfer, so it does not become the focus.
-        self.chosen = None;
+    fn transfer(&mut self) -> Option<Injection> {
+        let (leader, by) = self.pick_leader()?;
 
         // A transfer that cannot complete leaves the leader in office to deal with the aftermath.
         let unreachable = self.eligible(|host| {
             let link = self.world.link(leader.id(), host.id());
             link.is_some_and(|link| link.cut || link.clogged || !host.is_running())
         });
-        let to = match self.rng.pick(&unreachable) {
-            Some(id) if self.rng.percent(70) => id,
-            _ => self.host(|host| host.id() != leader.id())?.id(),
+        let (to, victim) = match self.rng.pick(&unreachable) {
+            Some(id) if self.rng.percent(70) => (id, None),
+            _ => {
+                let id = self.pick_host(|host| host.id() != leader.id())?.id();
+                (id, Some(id))
+            }
         };
 
         if !self.accepts(leader, NodeInput::TransferLeadership(to)) {
             return None;
         }
-        Some(Action::Transfer { to: to.into(), by })
+        let transfer = Action::Transfer { to: to.into(), by };
+        Some(Injection {
+            victim,
+            ..Injection::without_repair(transfer)
+        })
     }
 
-    fn membership_change(&mut self) -> Option<Action> {
-        let (leader, by) = self.leader()?;
+    fn membership_change(&mut self) -> Option<Injection> {
+        let (leader, by) = self.pick_leader()?;
 
         // Send a few requests unchecked, because a refusal must have no effect either.
         let change = if let Some(capabilities) = self.world.capabilities() {
@@ -596,26 +614,28 @@ impl<'a> FaultGenerator<'a> {
         } else {
             membership::change(self.rng, self.world, leader, self.servers)
         }?;
-        Some(Action::Change { change, by })
+        Some(Injection::without_repair(Action::Change { change, by }).aimed_at(leader.id()))
     }
 
     /// Generates a request of the user's client. Unlike the workload's requests, it can go to any
     /// server at any moment.
     fn request(&mut self) -> Option<Injection> {
-        let id = self.host(Host::is_running)?.id();
+        let id = self.pick_host(Host::is_running)?.id();
         let to = Some(id.into());
-        let request = match self.rng.between(0, 9) {
-            0 if self.is_user_busy() => return Some(Injection::once(Action::SendAgain { to })),
-            0..=2 => self.write(id),
-            3 => Action::CompareAndSet {
+        let request = match self.rng.weighted(&REQUEST_KINDS) {
+            RequestKind::SendAgain if self.is_user_busy() => {
+                return Some(Injection::without_repair(Action::SendAgain { to }).aimed_at(id));
+            }
+            RequestKind::SendAgain | RequestKind::Write => self.write(id),
+            RequestKind::CompareAndSet => Action::CompareAndSet {
                 key: KEY.to_owned(),
                 expected: None,
                 value: self.value(),
                 to,
             },
-            _ => self.read(id),
+            RequestKind::Read => self.read(id),
         };
-        Some(self.submit(request))
+        Some(self.submit(request).aimed_at(id))
     }
 
     /// Generates the request that is most likely to reveal a stale read: a write if the server in
@@ -629,13 +649,13 @@ impl<'a> FaultGenerator<'a> {
         };
 
         let is_new = self.focus.server == Some(leader.id());
-        let stale = self.host(is_stale)?.id();
+        let stale = self.pick_host(is_stale)?.id();
         let request = if is_new {
             self.write(leader.id())
         } else {
             self.read(stale)
         };
-        Some(self.submit(request))
+        Some(self.submit(request).aimed_at(stale))
     }
 
     fn value(&self) -> String {
@@ -660,16 +680,9 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    fn is_user_busy(&self) -> bool {
-        self.world
-            .clients()
-            .first()
-            .is_some_and(|user| user.current().is_some())
-    }
-
     /// Sends `request` at once, instead of queuing it behind the user's pending request.
     fn submit(&self, request: Action) -> Injection {
-        let mut injection = Injection::once(request);
+        let mut injection = Injection::without_repair(request);
         if self.is_user_busy() {
             injection.actions.insert(0, Action::Abandon(ClientId::USER));
         }
@@ -677,7 +690,139 @@ impl<'a> FaultGenerator<'a> {
     }
 }
 
-/// Returns a selector for exactly these servers.
+/// Choosing the victims.
+impl<'a> FaultGenerator<'a> {
+    fn pick_host(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<&'a Host> {
+        let focus = self.focus.server;
+        let favored = match self.rng.weighted(&FAVORED) {
+            Favored::InFocus => self.eligible(|host| is_eligible(host) && Some(host.id()) == focus),
+            Favored::Leaders => self.eligible(|host| is_eligible(host) && host.is_leader()),
+            Favored::Nobody => Vec::new(),
+        };
+        let id = match self.rng.pick(&favored) {
+            Some(id) => id,
+            None => self.rng.pick(&self.eligible(is_eligible))?,
+        };
+        self.world.host(id)
+    }
+
+    fn pick_group(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<Group> {
+        let victim = self.pick_host(&is_eligible)?.id();
+        let join_percent = match self.rng.weighted(&SPREADS) {
+            Spread::Alone => 0,
+            Spread::AboutHalf => 50,
+            Spread::Everyone => 100,
+        };
+
+        let mut members = self.eligible(is_eligible);
+        members.retain(|&id| id == victim || self.rng.percent(join_percent));
+        Some(Group {
+            victim,
+            target: select(&members),
+        })
+    }
+
+    /// Picks a running server that considers itself leader. Also returns the `by` field of an
+    /// action that is addressed to it, in which `None` stands for the current leader.
+    fn pick_leader(&mut self) -> Option<(&'a Host, Option<Selector>)> {
+        let leader = self.pick_host(|host| host.is_running() && host.is_leader())?;
+        if self.world.leader() == Some(leader.id()) {
+            return Some((leader, None));
+        }
+        Some((leader, Some(leader.id().into())))
+    }
+
+    /// Picks the links from or to one server: all of them, or a single one.
+    fn pick_links(&mut self) -> Option<Links> {
+        let id = self.pick_host(|_| true)?.id();
+        let others = self.eligible(|host| host.id() != id);
+        let peer = self.rng.pick(&others)?;
+        let peers = if self.rng.percent(50) {
+            select(&others)
+        } else {
+            peer.into()
+        };
+
+        let is_outgoing = self.rng.percent(50);
+        let (from, to) = if is_outgoing {
+            (id.into(), peers)
+        } else {
+            (peers, id.into())
+        };
+        Some(Links {
+            victim: id,
+            from,
+            to,
+        })
+    }
+
+    /// Picks a message between servers: the one in focus, or else one of a random kind, so that
+    /// heartbeats do not crowd out the rare kinds.
+    fn pick_message(&mut self) -> Option<MessageId> {
+        let mut ids = Vec::new();
+        for message in self.world.in_flight_messages() {
+            let moving = message.held_at.is_none() && message.outcome == DeliveryOutcome::Arrives;
+            let receiver = message.id.servers().and_then(|(_, to)| self.world.host(to));
+            if moving && receiver.is_some_and(Host::is_running) {
+                ids.push(message.id);
+            }
+        }
+
+        if let Some(id) = self.focus.message.filter(|id| ids.contains(id)) {
+            return Some(id);
+        }
+
+        let mut kinds = Vec::new();
+        for id in &ids {
+            if !kinds.contains(&id.kind) {
+                kinds.push(id.kind);
+            }
+        }
+        let kind = self.rng.pick(&kinds)?;
+        ids.retain(|id| id.kind == kind);
+        self.rng.pick(&ids)
+    }
+}
+
+/// Questions about the cluster, which draw no random numbers.
+impl FaultGenerator<'_> {
+    fn eligible(&self, is_eligible: impl Fn(&Host) -> bool) -> Vec<ServerId> {
+        let mut servers = self.servers.to_vec();
+        servers.retain(|&id| self.world.host(id).is_some_and(&is_eligible));
+        servers
+    }
+
+    /// Returns whether a copy of the server accepts `input`. An external node cannot be copied, so
+    /// it gets every input that involves a voter.
+    fn accepts(&self, host: &Host, input: NodeInput) -> bool {
+        let Some(core) = host.node().as_core() else {
+            let server = match input {
+                NodeInput::TransferLeadership(target) => target,
+                _ => host.id(),
+            };
+            return host.node().configuration().is_voter(server);
+        };
+
+        let now = host.clock().local_time(self.world.now());
+        core.clone().step(now, input) == NodeReply::Accepted
+    }
+
+    /// Returns the drift bound that clocks must respect, even while leases are switched off.
+    fn lease_drift_ppm(&self) -> Option<u32> {
+        [self.original, self.world.settings()]
+            .into_iter()
+            .filter_map(|cluster| cluster.options.lease_drift_ppm)
+            .min()
+    }
+
+    fn is_user_busy(&self) -> bool {
+        self.world
+            .clients()
+            .first()
+            .is_some_and(|user| user.current().is_some())
+    }
+}
+
 pub(super) fn select(servers: &[ServerId]) -> Selector {
     match servers {
         &[id] => Selector::Server(id),

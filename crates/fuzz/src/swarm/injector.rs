@@ -28,6 +28,30 @@ const MAX_FAULTS: u64 = 400;
 /// Maximum number of tries to inject a fault at a tick. Not every kind is possible in every state.
 const ATTEMPTS_PER_TICK: usize = 3;
 
+/// Share of the runs that probe for stale reads.
+const PROBING_RUNS_PERCENT: u64 = 70;
+/// Share of the runs with leases whose clocks drift from the start.
+const DRIFTING_RUNS_PERCENT: u64 = 40;
+/// Share of the runs that attempt a permanent loss of quorum, among those that may.
+const QUORUM_LOSS_RUNS_PERCENT: u64 = 5;
+
+/// Share of the kinds of message that a run reacts to by holding them, if it holds any.
+const HELD_KINDS_PERCENT: u64 = 30;
+/// Probability that a reaction is skipped although it is due.
+const SKIPPED_REACTION_PERCENT: u64 = 25;
+/// Probability that a reaction keeps its usual kind of fault instead of drawing one.
+const USUAL_REACTION_PERCENT: u64 = 70;
+/// Probability that a burst keeps the kind of its previous fault instead of drawing one.
+const SAME_KIND_BURST_PERCENT: u64 = 30;
+/// Probability that a repair gets the same chance to start a burst as a fault does.
+const BURST_AFTER_REPAIR_PERCENT: u64 = 40;
+/// Probability that a held message is delivered at a moment when it is easily misread.
+const STALE_DELIVERY_PERCENT: u64 = 40;
+/// Share of the crashes after which the servers restart almost at once.
+const QUICK_RESTART_PERCENT: u64 = 40;
+/// Probability that the duration of a fault is unrelated to the run's [`Pace`].
+const ATYPICAL_DURATION_PERCENT: u64 = 25;
+
 /// A source of faults for one run.
 ///
 /// Call [`next_action`](Self::next_action) before each event, and [`observe`](Self::observe) after
@@ -40,11 +64,13 @@ pub(super) struct FaultInjector {
     /// The settings from before the first fault.
     original: ClusterSettings,
     pace: Pace,
+    /// One element per trigger that has occurred so far.
     reactions: Vec<Reaction>,
     /// Whether the user's client looks for stale reads after every change of leader.
     probes: bool,
+    /// Held messages that may be delivered before their planned release.
     held: Vec<HeldMessage>,
-    /// Planned tasks, latest first.
+    /// Planned tasks, latest first, so that the next one is popped from the end.
     agenda: Vec<(Time, Task)>,
     /// Actions to perform at once.
     ready: VecDeque<Action>,
@@ -52,11 +78,11 @@ pub(super) struct FaultInjector {
     servers: Vec<ServerId>,
     /// The subject of the latest fault or repair.
     focus: Focus,
-    /// Number of faults injected so far, which [`MAX_FAULTS`] limits.
-    faults: u64,
+    fault_count: u64,
     /// Whether a reconfiguration was forced on a server that lacked the newest log.
     pub(super) may_lose_entries: bool,
-    /// The faults of which one follows each held message, before its effects can be repaired.
+    /// The kinds of fault to inject just after a held message arrives, before the protocol can undo
+    /// its effects. Empty unless the run [focuses on late messages](Self::focus_on_late_messages).
     second_faults: Vec<FaultKind>,
 }
 
@@ -80,8 +106,9 @@ struct Pace {
 impl Pace {
     fn choose(rng: &mut SwarmRng) -> Pace {
         Pace {
-            period_us: rng.choose([15_000, 40_000, 40_000, 100_000, 300_000]),
-            duration_us: rng.choose([20_000, 100_000, 300_000, 300_000, 1_000_000]),
+            // The pairs are `(value, weight)`.
+            period_us: rng.weighted(&[(15_000, 1), (40_000, 2), (100_000, 1), (300_000, 1)]),
+            duration_us: rng.weighted(&[(20_000, 1), (100_000, 1), (300_000, 2), (1_000_000, 1)]),
             max_active: rng.choose([1, 2, 3, 5, 8]),
             burst_percent: rng.choose([0, 25, 50]),
             watched_percent: rng.choose([5, 15, 40]),
@@ -93,9 +120,13 @@ impl Pace {
 /// A kind of event that a fault can be aimed at.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Trigger {
+    /// A server has made a Raft decision, such as granting a vote.
     Decision(Discriminant<Note>),
+    /// A server has sent a message to another.
     Sent(MessageKind),
+    /// A step of the scenario has run, such as an earlier fault or repair.
     Action(Discriminant<Action>),
+    /// A state machine or a client has done something, such as applying an entry.
     Effect(Discriminant<Effect>),
 }
 
@@ -108,10 +139,10 @@ struct Reaction {
     last_seen: Time,
 }
 
-/// A held message, with the term and incarnation that its receiver had at that time.
 #[derive(Clone, Copy, Debug)]
 struct HeldMessage {
     id: MessageId,
+    /// The receiver's term and incarnation when the message was held.
     epoch: Option<(Term, u32)>,
 }
 
@@ -119,7 +150,9 @@ struct HeldMessage {
 enum Task {
     /// Injects a fault without a trigger, and plans the next one.
     Tick,
+    /// Injects a fault, if one of this kind is possible then.
     Inject(FaultKind, Focus),
+    /// Performs the actions that end a fault, and returns to the focus of that fault.
     Repair(Vec<Action>, Focus),
     /// Cuts the power to all servers, as the first half of a permanent loss of quorum.
     Outage,
@@ -138,7 +171,7 @@ impl FaultInjector {
         let pace = Pace::choose(&mut rng);
         let first_tick = Time(rng.between(1, 2 * pace.period_us));
         let mut injector = FaultInjector {
-            probes: is_allowed(FaultKind::Probe) && rng.percent(70),
+            probes: is_allowed(FaultKind::Probe) && rng.percent(PROBING_RUNS_PERCENT),
             held: Vec::new(),
             rng,
             kinds,
@@ -149,14 +182,14 @@ impl FaultInjector {
             ready: VecDeque::new(),
             servers: world.resolve(&Selector::All),
             focus: Focus::default(),
-            faults: 0,
+            fault_count: 0,
             may_lose_entries: false,
             second_faults: Vec::new(),
         };
 
         // Drift threatens a lease only if it lasts, so start it right away.
         let leases = world.settings().options.lease_drift_ppm.is_some();
-        if leases && is_allowed(FaultKind::Clock) && injector.rng.percent(40) {
+        if leases && is_allowed(FaultKind::Clock) && injector.rng.percent(DRIFTING_RUNS_PERCENT) {
             for _ in 0..2 * injector.servers.len() {
                 injector.plan(Time(0), Task::Inject(FaultKind::Clock, Focus::default()));
             }
@@ -183,7 +216,7 @@ impl FaultInjector {
 
     /// Returns whether the injector has reached its limit of faults, and only repairs remain.
     pub(super) fn is_exhausted(&self) -> bool {
-        self.faults >= MAX_FAULTS
+        self.fault_count >= MAX_FAULTS
     }
 
     /// Returns the outstanding repairs of settings, which healing a cluster does not cover.
@@ -197,7 +230,7 @@ impl FaultInjector {
 
     /// For some seeds, plans a permanent loss of quorum before `until`.
     pub(super) fn plan_loss_of_quorum(&mut self, until: Time) {
-        if self.rng.percent(5) {
+        if self.rng.percent(QUORUM_LOSS_RUNS_PERCENT) {
             let time = Time(self.rng.between(until.0 / 4, until.0));
             self.plan(time, Task::Outage);
         }
@@ -254,6 +287,7 @@ impl FaultInjector {
 
         for &id in &event.sent {
             if let Some((from, to)) = id.servers() {
+                // Alternate between the sender and the receiver, without using up a random number.
                 let focus = Focus {
                     server: Some(if id.number % 2 == 0 { from } else { to }),
                     message: Some(id),
@@ -288,15 +322,15 @@ impl FaultInjector {
                 && held.epoch != receiver_epoch(world, held.id)
         };
         if let Some(index) = self.held.iter().position(is_stale)
-            && self.rng.percent(40)
+            && self.rng.percent(STALE_DELIVERY_PERCENT)
         {
-            let deliver = Action::Fault(Fault::Deliver(self.held.remove(index).id));
+            let stale = self.held.remove(index);
+            let deliver = Action::Fault(Fault::Deliver(stale.id));
             let task = Task::Repair(vec![deliver], self.focus);
             self.plan(world.now(), task);
         }
     }
 
-    /// Sometimes plans a fault in response to `trigger`.
     fn react(&mut self, world: &ScenarioWorld, trigger: Trigger, focus: Focus) {
         let known = self
             .reactions
@@ -314,11 +348,12 @@ impl FaultInjector {
         let gap_us = now.0 - reaction.last_seen.0;
         reaction.last_seen = now;
         let interval_us = 8 * self.pace.period_us;
-        if self.rng.between(1, interval_us) > gap_us || self.rng.percent(25) {
+        let is_due = self.rng.between(1, interval_us) <= gap_us;
+        if !is_due || self.rng.percent(SKIPPED_REACTION_PERCENT) {
             return;
         }
 
-        let kind = self.usually(usual, 70);
+        let kind = self.usually(usual, USUAL_REACTION_PERCENT);
         let delay_us = match kind {
             FaultKind::Hold | FaultKind::Message if focus.message.is_some() => 0,
             _ => self.short_delay_us(world),
@@ -329,7 +364,7 @@ impl FaultInjector {
     /// Decides how the run responds to a trigger that it has not seen before. Returns its index.
     fn add_reaction(&mut self, trigger: Trigger) -> usize {
         let holds = matches!(trigger, Trigger::Sent(_)) && self.kinds.contains(&FaultKind::Hold);
-        let kind = if holds && self.rng.percent(30) {
+        let kind = if holds && self.rng.percent(HELD_KINDS_PERCENT) {
             Some(FaultKind::Hold)
         } else if self.rng.percent(self.pace.watched_percent) {
             self.rng.pick(&self.kinds)
@@ -384,6 +419,7 @@ impl FaultInjector {
         let gap_us = self.rng.between(1, 2 * self.pace.period_us);
         self.plan(now.after_us(gap_us), Task::Tick);
 
+        // A successful attempt fills `ready`, which disables the remaining ones.
         for _ in 0..ATTEMPTS_PER_TICK {
             if let Some(kind) = self.rng.pick(&self.kinds)
                 && self.ready.is_empty()
@@ -407,7 +443,7 @@ impl FaultInjector {
         self.ready.extend(needed);
 
         if let Some(kind) = self.rng.pick(&self.kinds)
-            && self.rng.percent(40)
+            && self.rng.percent(BURST_AFTER_REPAIR_PERCENT)
         {
             self.continue_burst(world, now, kind);
         }
@@ -433,7 +469,7 @@ impl FaultInjector {
         }
 
         self.focus = next_focus;
-        self.faults += 1;
+        self.fault_count += 1;
         self.ready.extend(injection.actions);
         if let [Action::Release(id)] = injection.repairs[..] {
             let epoch = receiver_epoch(world, id);
@@ -448,7 +484,6 @@ impl FaultInjector {
         }
     }
 
-    /// Decides how long the fault that has just been injected lasts, and plans its `repairs`.
     fn plan_repair(
         &mut self,
         world: &ScenarioWorld,
@@ -459,8 +494,12 @@ impl FaultInjector {
         let typical_us = self.pace.duration_us;
         let duration_us = match kind {
             FaultKind::Hold => self.rng.log_uniform(50_000, 3_000_000),
-            FaultKind::Crash if self.rng.percent(40) => self.short_delay_us(world),
-            _ if self.rng.percent(25) => self.rng.log_uniform(2_000, 2_000_000),
+            FaultKind::Crash if self.rng.percent(QUICK_RESTART_PERCENT) => {
+                self.short_delay_us(world)
+            }
+            _ if self.rng.percent(ATYPICAL_DURATION_PERCENT) => {
+                self.rng.log_uniform(2_000, 2_000_000)
+            }
             _ => self.rng.between(typical_us / 4, 2 * typical_us),
         };
 
@@ -502,7 +541,7 @@ impl FaultInjector {
     /// Sometimes plans another fault right away, often of the same kind and on the same server.
     fn continue_burst(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind) {
         if self.rng.percent(self.pace.burst_percent) {
-            let task = Task::Inject(self.usually(kind, 30), self.focus);
+            let task = Task::Inject(self.usually(kind, SAME_KIND_BURST_PERCENT), self.focus);
             let delay_us = self.short_delay_us(world);
             self.plan(now.after_us(delay_us), task);
         }
@@ -537,6 +576,7 @@ impl FaultInjector {
             }),
             Action::Restart(Selector::All),
         ]);
+        // Unlike `plan`, this puts the task ahead of the others that are due.
         self.agenda.push((now, Task::Force));
     }
 
@@ -579,12 +619,17 @@ impl FaultInjector {
 
 /// Enables a random subset of the allowed kinds of fault, and repeats each according to its weight.
 fn choose_kinds(rng: &mut SwarmRng, is_allowed: impl Fn(FaultKind) -> bool) -> Vec<FaultKind> {
+    // A kind with the base weight is enabled with the base probability, and a heavier one more
+    // often.
+    const BASE_WEIGHT: u64 = 2;
+    const PERCENT_PER_WEIGHT: u64 = 8;
+
     let base_percent = rng.choose([20, 40, 60]);
 
     let mut kinds = Vec::new();
     for (kind, weight) in FAULT_KINDS {
-        // The base probability applies to a weight of 2. Each unit of weight is worth 8 points.
-        let enabled_percent = base_percent + 8 * weight - 8 * 2;
+        let enabled_percent =
+            base_percent + PERCENT_PER_WEIGHT * weight - PERCENT_PER_WEIGHT * BASE_WEIGHT;
         if is_allowed(kind) && rng.percent(enabled_percent) {
             let count = weight * rng.log_uniform(1, 8);
             kinds.extend((0..count).map(|_| kind));

@@ -13,6 +13,26 @@ use super::rng::SwarmRng;
 /// Number of random changes to offer to a leader before giving up.
 const ATTEMPTS: usize = 12;
 
+#[derive(Clone, Copy)]
+enum ChangeKind {
+    AddVoter,
+    /// Adds a learner, or demotes a voter to one.
+    AddLearner,
+    Remove,
+    Quorums,
+    /// Changes to unrelated members by joint consensus.
+    Replace,
+}
+
+/// The kinds of change, each with its relative frequency.
+const CHANGE_KINDS: [(ChangeKind, u64); 5] = [
+    (ChangeKind::AddVoter, 3),
+    (ChangeKind::AddLearner, 2),
+    (ChangeKind::Remove, 2),
+    (ChangeKind::Quorums, 1),
+    (ChangeKind::Replace, 3),
+];
+
 /// Returns an initial configuration, which may leave out some servers as spares.
 pub(super) fn initial(rng: &mut SwarmRng, servers: u64) -> MemberSettings {
     let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
@@ -107,13 +127,18 @@ pub(super) fn candidate(
     // Keep most clusters large enough for their servers to disagree.
     let may_shrink = voters.len() > 2 || !voters.contains(&id) || rng.percent(20);
 
-    let change = match rng.between(0, 10) {
-        _ if configuration.is_joint() && rng.percent(50) => MemberChange::Leave,
-        0..=2 => MemberChange::AddVoter(id.into()),
-        3..=4 if may_shrink => MemberChange::AddLearner(id.into()),
-        5..=6 if may_shrink => MemberChange::Remove(id.into()),
-        7 => MemberChange::Quorums(quorums(rng, voters.len())),
-        8.. => {
+    let kind = rng.weighted(&CHANGE_KINDS);
+    if configuration.is_joint() && rng.percent(50) {
+        return Some(MemberChange::Leave);
+    }
+
+    let change = match kind {
+        ChangeKind::AddVoter => MemberChange::AddVoter(id.into()),
+        ChangeKind::AddLearner | ChangeKind::Remove if !may_shrink => return None,
+        ChangeKind::AddLearner => MemberChange::AddLearner(id.into()),
+        ChangeKind::Remove => MemberChange::Remove(id.into()),
+        ChangeKind::Quorums => MemberChange::Quorums(quorums(rng, voters.len())),
+        ChangeKind::Replace => {
             let members = replacement(rng, servers);
             if members.build().is_err() {
                 return None;
@@ -121,13 +146,13 @@ pub(super) fn candidate(
             let stay = rng.percent(25);
             MemberChange::Replace { members, stay }
         }
-        _ => return None,
     };
     Some(change)
 }
 
 fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
     let (voters, spares): (Vec<_>, Vec<_>) = servers.iter().partition(|_| rng.percent(60));
+    // A configuration needs a voter, so the spares take that role.
     if voters.is_empty() {
         return with_roles(rng, spares, &[]);
     }
@@ -137,9 +162,9 @@ fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
 /// Chooses the survivors of a permanent loss of quorum, or returns `None` if the documented
 /// procedure does not apply.
 ///
-/// They include `chosen`, on which the operator forces them, and form no quorum of any
-/// configuration in use. They may have entries that `chosen` lacks, but none that they know to be
-/// committed, because nothing can undo those.
+/// The operator forces the new configuration on the server `chosen`, which is one of the survivors.
+/// The survivors form no quorum of any configuration in use. A survivor may have entries that
+/// `chosen` lacks, but none that it knows to be committed, because nothing can undo those.
 pub(super) fn survivors(
     rng: &mut SwarmRng,
     world: &ScenarioWorld,

@@ -7,8 +7,8 @@
 //! never did.
 //!
 //! The faults are chosen while the cluster runs, from its current state, and recorded as the steps
-//! of an ordinary [`Scenario`]. That scenario replays the run exactly, and can be printed, opened in
-//! the playground and shrunk. It ends with a recovery phase that checks liveness.
+//! of an ordinary [`Scenario`]. That scenario replays the run exactly, and can be printed, opened
+//! in the playground and shrunk. It ends with a recovery phase that checks liveness.
 //!
 //! - `cluster_settings` and `membership`: the cluster, its options and its configurations.
 //! - `injector`: when faults are injected and repaired.
@@ -160,6 +160,7 @@ pub fn generate(
 
     let is_allowed = |kind| match kind {
         FaultKind::MembershipChange => profile.membership,
+        // Only an external implementation has threads to pause.
         FaultKind::PauseApply | FaultKind::Stall => false,
         _ => true,
     };
@@ -185,6 +186,7 @@ pub fn generate(
         world.append_step(Time(time_us), action);
     }
 
+    // The steps of the recovery phase take at most as long again as the faults did.
     let mut scenario = Scenario {
         until: Time(2 * settle_at.0),
         ..world.extended_scenario().clone()
@@ -248,13 +250,16 @@ fn inject_faults(
 struct Goal {
     /// The only property whose violation stops the run, or `None` for any.
     target: Option<Property>,
-    /// Whether the operator has accepted the loss of committed entries.
+    /// Whether the operator has accepted the loss of committed entries, by forcing a configuration
+    /// on a server that lacked the newest log.
     may_lose_entries: bool,
 }
 
 impl Goal {
-    /// Returns the violations of what is promised, which excludes an accepted loss and its effects.
+    /// Returns the violations, except for an accepted loss of entries and its consequences.
     fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
+        // The violations are in order of time, so the filter meets a loss before its consequences.
+        // It remembers the indexes of the latest loss.
         let mut lost: Option<RangeInclusive<Index>> = None;
         world.violations().iter().filter(move |violation| {
             if self.may_lose_entries
@@ -440,7 +445,7 @@ at 610ms force members 1 2 3 on 2
     }
 
     #[test]
-    fn a_survivor_may_take_a_snapshot_of_such_an_entry() {
+    fn a_survivor_may_take_a_snapshot_of_an_entry_whose_loss_was_accepted() {
         let text = format!("{SLOW_SURVIVOR}at 4s snapshot 1\n");
         assert_excused_by_accepted_loss(&text, Property::SnapshotConsistency);
     }

@@ -17,35 +17,49 @@ use super::rng::SwarmRng;
 /// then.
 const MAX_DELAY_US: u64 = 800_000;
 
-/// The directions of a link to cut, as bits of a mask, from the point of view of one server.
-const OUTGOING: u64 = 0b01;
-const INCOMING: u64 = 0b10;
-const BOTH_DIRECTIONS: u64 = OUTGOING | INCOMING;
-
-/// A kind of recovery phase. The last three heal the whole cluster, and then inject lasting faults.
+/// A kind of recovery phase.
 #[derive(Clone, Copy)]
 enum Plan {
+    /// Heals a quorum. The other servers keep their faults.
     HealQuorum,
+    /// Heals a quorum, and allows only one snapshot transfer at a time.
     HealQuorumWithOneSnapshotSlot,
+    /// Heals the whole cluster.
     HealAll,
+    /// Heals the whole cluster, and then cuts links of a minority.
     PartialConnectivity,
+    /// Heals the whole cluster, and then stops the disk of a voter.
     StuckDisk,
+    /// Heals the whole cluster, and then crashes, pauses or isolates a server.
     LostServer,
 }
 
-/// Plans to sample from. Repeating one makes it more likely.
-const PLANS: [Plan; 10] = [
-    Plan::HealQuorum,
-    Plan::HealQuorum,
-    Plan::HealQuorumWithOneSnapshotSlot,
-    Plan::HealAll,
-    Plan::PartialConnectivity,
-    Plan::PartialConnectivity,
-    Plan::StuckDisk,
-    Plan::LostServer,
-    Plan::LostServer,
-    Plan::LostServer,
+/// The plans, each with its relative frequency.
+const PLANS: [(Plan, u64); 6] = [
+    (Plan::HealQuorum, 2),
+    (Plan::HealQuorumWithOneSnapshotSlot, 1),
+    (Plan::HealAll, 1),
+    (Plan::PartialConnectivity, 2),
+    (Plan::StuckDisk, 1),
+    (Plan::LostServer, 3),
 ];
+
+/// The directions in which a link is cut, from the point of view of the victim.
+#[derive(Clone, Copy)]
+enum Directions {
+    Neither,
+    Outgoing,
+    Incoming,
+    Both,
+}
+
+/// The way in which a server is lost.
+#[derive(Clone, Copy)]
+enum Loss {
+    Crashed,
+    Paused,
+    Isolated,
+}
 
 /// Generates the recovery phase, which starts at `start_us` and injects its faults within as much
 /// time again. Returns `(time_us, action)` pairs in order.
@@ -70,7 +84,7 @@ pub(super) fn steps(
 fn heal(rng: &mut SwarmRng, world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
     let voters = world.resolve(&Selector::Voters);
     let plan = choose_plan(rng, world, voters.len());
-    let mut generator = Generator {
+    let mut generator = LastingFaults {
         rng,
         servers: world.settings().servers,
         voters,
@@ -92,7 +106,8 @@ fn heal(rng: &mut SwarmRng, world: &ScenarioWorld, start_us: u64) -> Vec<(u64, A
         Plan::LostServer => (Vec::new(), generator.lost_server()),
     };
 
-    let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
+    let max_delay_us = MAX_DELAY_US.min(start_us);
+    let faults_us = start_us + generator.rng.choose([0, max_delay_us / 2, max_delay_us]);
     options
         .into_iter()
         .map(Action::Switch)
@@ -108,7 +123,7 @@ fn choose_plan(rng: &mut SwarmRng, world: &ScenarioWorld, voters: usize) -> Plan
         .iter()
         .any(|host| host.node().configuration().locked_out().next().is_some());
 
-    match rng.choose(PLANS) {
+    match rng.weighted(&PLANS) {
         plan @ (Plan::HealQuorum | Plan::HealQuorumWithOneSnapshotSlot) => plan,
         // Healing the whole cluster would bring back the servers that were declared lost.
         _ if is_forced => Plan::HealQuorum,
@@ -119,11 +134,11 @@ fn choose_plan(rng: &mut SwarmRng, world: &ScenarioWorld, voters: usize) -> Plan
 }
 
 fn heal_quorum(world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
-    let mut passive = world.resolve(&Selector::All);
-    passive.retain(|&id| !world.settings().server_config(id).campaigns);
-    // A membership change can leave too few voters that may campaign.
-    if world.choose_healed_quorum().is_ok() {
-        passive.clear();
+    // A membership change can leave too few voters that may campaign. If so, let all servers.
+    let mut passive = Vec::new();
+    if world.choose_healed_quorum().is_err() {
+        passive = world.resolve(&Selector::All);
+        passive.retain(|&id| !world.settings().server_config(id).campaigns);
     }
 
     let enable = |id| Action::Switch(Setting::Override(id, ServerOverride::Campaign(true)));
@@ -139,32 +154,34 @@ fn cut(from: Selector, to: Selector) -> Action {
     }
 }
 
-/// Generator for the lasting faults.
-struct Generator<'a> {
+struct LastingFaults<'a> {
     rng: &'a mut SwarmRng,
     servers: u64,
     voters: Vec<ServerId>,
 }
 
-impl Generator<'_> {
+impl LastingFaults<'_> {
     /// Cuts random links of a minority of the voters, in one or both directions.
     fn partial_connectivity(&mut self) -> Vec<Action> {
+        use Directions::{Both, Incoming, Neither, Outgoing};
+
+        let largest_minority = (self.voters.len() as u64 - 1) / 2;
         let mut cuts = Vec::new();
-        for _ in 0..self.between(1, (self.voters.len() as u64 - 1) / 2) {
+        for _ in 0..self.rng.between(1, largest_minority) {
             let victim = self.target();
             // Use one kind of cut for most links, so that a server often loses a whole direction.
-            let usual = self.between(OUTGOING, BOTH_DIRECTIONS);
+            let usual = self.rng.choose([Outgoing, Incoming, Both]);
             for peer in (1..=self.servers).map(|id| Selector::Server(ServerId(id))) {
-                let directions = if self.between(0, 1) == 0 {
+                let directions = if self.flip_coin() {
                     usual
                 } else {
-                    self.between(0, BOTH_DIRECTIONS)
+                    self.rng.choose([Neither, Outgoing, Incoming, Both])
                 };
 
-                if directions & OUTGOING != 0 {
+                if matches!(directions, Outgoing | Both) {
                     cuts.push(cut(victim.clone(), peer.clone()));
                 }
-                if directions & INCOMING != 0 {
+                if matches!(directions, Incoming | Both) {
                     cuts.push(cut(peer, victim.clone()));
                 }
             }
@@ -181,10 +198,13 @@ impl Generator<'_> {
 
     fn lost_server(&mut self) -> Vec<Action> {
         let target = self.target();
-        let fault = match self.between(0, 2) {
-            0 => Action::Crash(target.clone()),
-            1 => Action::Pause(target.clone()),
-            _ => Action::Partition(
+        let fault = match self
+            .rng
+            .choose([Loss::Crashed, Loss::Paused, Loss::Isolated])
+        {
+            Loss::Crashed => Action::Crash(target.clone()),
+            Loss::Paused => Action::Pause(target.clone()),
+            Loss::Isolated => Action::Partition(
                 vec![vec![target.clone()], vec![Selector::Rest]],
                 InFlightPolicy::Deliver,
             ),
@@ -195,7 +215,7 @@ impl Generator<'_> {
     /// Returns `fault`, sometimes followed by a leadership transfer to its victim.
     fn with_transfer(&mut self, to: Selector, fault: Action) -> Vec<Action> {
         // The leader cannot transfer leadership to itself.
-        if to != Selector::Leader && self.between(0, 1) == 0 {
+        if to != Selector::Leader && self.flip_coin() {
             return vec![fault, Action::Transfer { to, by: None }];
         }
         vec![fault]
@@ -203,7 +223,7 @@ impl Generator<'_> {
 
     /// Picks the leader, where a fault has the most effect, or a random voter.
     fn target(&mut self) -> Selector {
-        if self.between(0, 1) == 0 {
+        if self.flip_coin() {
             return Selector::Leader;
         }
         self.voter()
@@ -211,10 +231,10 @@ impl Generator<'_> {
 
     fn voter(&mut self) -> Selector {
         let voter = self.rng.pick(&self.voters);
-        voter.map_or(Selector::Leader, Selector::Server)
+        Selector::Server(voter.expect("lasting faults are planned only with three or more voters"))
     }
 
-    fn between(&mut self, low: u64, high: u64) -> u64 {
-        self.rng.between(low, high)
+    fn flip_coin(&mut self) -> bool {
+        self.rng.choose([true, false])
     }
 }

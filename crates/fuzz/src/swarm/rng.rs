@@ -7,6 +7,8 @@ use raftworks_sim::rng::{KeyedRng, Purpose};
 #[derive(Clone, Debug)]
 pub(super) struct SwarmRng {
     rng: KeyedRng,
+    /// Number of draws so far, which is the key of the latest one. An extra draw therefore changes
+    /// all later ones.
     count: u64,
 }
 
@@ -36,7 +38,9 @@ impl SwarmRng {
     pub(super) fn log_uniform(&mut self, low: u64, high: u64) -> u64 {
         let doublings = self.between(0, (high / low).ilog2().saturating_sub(1).into());
         let from = low << doublings;
-        self.between(from, if from * 4 > high { high } else { from * 2 })
+        // The last interval also takes the remainder that is too short for another doubling.
+        let to = if from * 4 > high { high } else { from * 2 };
+        self.between(from, to)
     }
 
     /// Returns `true` with a probability of `percent`%.
@@ -55,12 +59,26 @@ impl SwarmRng {
         Some(options[self.index(options.len())?])
     }
 
-    /// Returns one of a fixed list of options.
+    /// Returns one of a fixed list of equally likely options.
     pub(super) fn choose<T: Copy, const N: usize>(&mut self, options: [T; N]) -> T {
         options[self.between(0, N as u64 - 1) as usize]
     }
 
-    /// Returns the elements of `all` that pass a test with a probability of `percent`%.
+    /// Returns the value of one of the `(value, weight)` pairs, with a probability in proportion to
+    /// its weight.
+    pub(super) fn weighted<T: Copy>(&mut self, options: &[(T, u64)]) -> T {
+        let total: u64 = options.iter().map(|&(_, weight)| weight).sum();
+        let mut roll = self.between(0, total - 1);
+        for &(value, weight) in options {
+            if roll < weight {
+                return value;
+            }
+            roll -= weight;
+        }
+        unreachable!("the roll is below the total weight")
+    }
+
+    /// Keeps each element of `all` with a probability of `percent`%.
     pub(super) fn subset<T: Copy>(&mut self, all: &[T], percent: u64) -> Vec<T> {
         all.iter()
             .copied()

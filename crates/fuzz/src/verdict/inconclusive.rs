@@ -102,7 +102,6 @@ impl fmt::Display for InconclusiveReason {
     }
 }
 
-/// Returns whether a step of `scenario` starts a recovery phase.
 pub(crate) fn has_recovery_phase(scenario: &Scenario) -> bool {
     scenario.steps.iter().any(|step| {
         matches!(

@@ -111,7 +111,7 @@ pub enum Topology {
 /// The pending disk writes that survive a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SurvivingWrites {
-    /// The maximum number of writes that complete, oldest first.
+    /// The maximum number of writes that complete, oldest first. `u32::MAX` keeps all of them.
     pub writes: u32,
     /// Whether the next write after those is torn. Its incomplete record fails the checksum and is
     /// discarded.

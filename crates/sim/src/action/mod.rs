@@ -273,7 +273,8 @@ macro_rules! selectors_of {
 
 impl Action {
     /// Returns the action's server arguments: first the servers that it acts on, then the other
-    /// end of a link or the server that receives an operator's request.
+    /// end of a link or the server that receives an operator's request. An argument that the action
+    /// lacks or omits is `None`.
     ///
     /// Selectors nested in a partition, a [`Fault`] or an [`Attack`] are not included.
     pub fn selectors(&self) -> [Option<&Selector>; 2] {
@@ -313,14 +314,33 @@ impl Action {
     }
 
     /// Returns the selector that [`Action::with_target`] would replace: the affected servers, or
-    /// the server that a client contacts first.
+    /// the server that a client contacts first. When a scenario invites the user to perform the
+    /// action, the user picks one of the servers that this selector matches.
+    ///
+    /// Returns `None` if the action names no server, or if the invitation offers it as written.
+    /// That is the case for actions on links or messages, attacks, membership changes (forced or
+    /// not) and [`Action::Campaign`], in which all selected servers campaign together.
     pub fn target(&self) -> Option<Selector> {
         self.clone().target_mut().cloned()
     }
 
     fn target_mut(&mut self) -> Option<&mut Selector> {
         match self {
-            Action::Transfer { to: target, .. }
+            Action::Crash(target)
+            | Action::Restart(target)
+            | Action::Pause(target)
+            | Action::Resume(target)
+            | Action::TimeOut(target)
+            | Action::Snapshot(target)
+            | Action::Wipe(target)
+            | Action::Readmit(target)
+            | Action::Transfer { to: target, .. }
+            | Action::WriteOnce { to: target, .. }
+            | Action::ReadOnce { to: target, .. }
+            | Action::Submit {
+                to: Recipient::LeaderNear(target) | Recipient::Server(target),
+                ..
+            }
             | Action::Fault(
                 Fault::Crash { target, .. }
                 | Fault::Slow { target, .. }
@@ -332,11 +352,12 @@ impl Action {
                 | Fault::Disk { target, .. }
                 | Fault::Clock { target, .. },
             ) => Some(target),
-            Action::Campaign(_) | Action::Change { .. } | Action::ForceMembers { .. } => None,
-            other => match other.selectors_mut() {
-                [target, None] => target,
-                [_, Some(_)] => None,
-            },
+            Action::Write { to, .. }
+            | Action::Read { to, .. }
+            | Action::CompareAndSet { to, .. }
+            | Action::SendAgain { to } => to.as_mut(),
+            // The other actions name no server, or are among those that `target` lists.
+            _ => None,
         }
     }
 }
@@ -392,7 +413,7 @@ impl MemberChange {
             MemberChange::AddVoter(target)
             | MemberChange::AddLearner(target)
             | MemberChange::Remove(target) => Some(target),
-            _ => None,
+            MemberChange::Replace { .. } | MemberChange::Leave | MemberChange::Quorums(_) => None,
         }
     }
 }

@@ -93,6 +93,7 @@ impl PendingOperation {
 pub struct Client {
     pub(crate) id: ClientId,
     pub(crate) settings: ClientSettings,
+    /// Whether the client starts operations by itself. It can be switched during a run.
     pub(crate) automatic: bool,
     /// The sequence number of the client's latest operation.
     pub sequence: u64,
@@ -103,16 +104,20 @@ pub struct Client {
     pub(crate) skipped: u64,
     /// Operations in flight, oldest first.
     pub(crate) in_flight: Vec<PendingOperation>,
+    /// Submitted operations that wait for the [blocking one](Self::blocking_operation) to end.
     pub(crate) queued: VecDeque<PendingOperation>,
     pub(crate) leader_hint: ServerId,
     /// Time at which the client starts its next automatic operation.
     pub(crate) next_operation_at: Option<Time>,
-    /// Earliest of the client's timers.
+    /// Earliest of `next_operation_at` and the timers of the operations in flight. It is a cache,
+    /// which [`Client::update_wake_time`] refreshes.
     pub(crate) wakes_at: Option<Time>,
+    /// Latest request that was sent while the client was not `automatic`, for resending it.
     pub(crate) last_request: Option<Request>,
-    /// Keys used by the client's automatic operations.
+    /// Keys used by the client's automatic operations. A manual client has none.
     pub(crate) keys: Arc<[Arc<str>]>,
-    /// Last known value of each key, used as the expected value in a compare-and-set.
+    /// Last known value of each of `keys`, used as the expected value in a compare-and-set. Empty
+    /// if the workload has no compare-and-set.
     pub(crate) known_values: Vec<Option<Arc<str>>>,
     pub(crate) completed: u64,
     pub(crate) abandoned: u64,
@@ -234,14 +239,12 @@ impl Client {
             .find(|operation| operation.route.is_none())
     }
 
-    /// Removes an operation that has ended.
     fn end_operation(&mut self, operation_index: usize) -> PendingOperation {
         let operation = self.in_flight.remove(operation_index);
         self.last_ended = operation.invocation.sequence();
         operation
     }
 
-    /// Updates the last known value of a key from a response.
     pub(crate) fn update_known_value(&mut self, invocation: &Invocation, body: &ResponseBody) {
         let value = match body {
             ResponseBody::Value { value, .. }
@@ -258,6 +261,7 @@ impl Client {
                 };
                 Some(Arc::clone(written))
             }
+            // Refusals and expired results reveal no value.
             _ => return,
         };
 
@@ -276,7 +280,6 @@ impl Client {
         self.settings.timeout_us = timeout_us;
     }
 
-    /// Recomputes `wakes_at` from the client's timers.
     pub(crate) fn update_wake_time(&mut self) {
         let timeout = self
             .in_flight
@@ -290,7 +293,6 @@ impl Client {
     }
 }
 
-/// Returns the value that `invocation` writes if it succeeds, or `None` for a read.
 fn written_value(invocation: &Invocation) -> Option<&Arc<str>> {
     let Invocation::Command(command) = invocation else {
         return None;

@@ -127,6 +127,7 @@ impl ClientDriver<'_> {
         let servers = self.hosts.len() as u64;
         let client = &mut *self.client;
         let operation = &mut client.in_flight[operation_index];
+        // IDs start at 1, so this is the next server, wrapping around after the last.
         let to = ServerId(operation.last_chosen.0 % servers + 1);
         operation.last_chosen = to;
 
@@ -174,20 +175,19 @@ impl ClientDriver<'_> {
             return;
         }
 
-        // Both counters are part of the RNG key, so one must advance to draw a new think time.
+        // `skipped` and `sequence` are part of the RNG key, so one must advance before a new think
+        // time is drawn.
         let limit = client.settings.open_loop_limit;
-        let is_full =
-            limit.is_some_and(|max_pending| client.in_flight.len() >= max_pending as usize);
-        if is_full {
+        if limit.is_some_and(|max_pending| client.in_flight.len() >= max_pending as usize) {
             client.skipped += 1;
-        } else {
-            client.sequence += 1;
+            client.next_operation_at = Some(next_start_time(rng, client, now));
+            return;
         }
+        client.sequence += 1;
+
+        // An open-loop client schedules its next operation without waiting for this one to end.
         if limit.is_some() {
             client.next_operation_at = Some(next_start_time(rng, client, now));
-        }
-        if is_full {
-            return;
         }
 
         let client = &*self.client;
@@ -232,7 +232,6 @@ impl ClientDriver<'_> {
         true
     }
 
-    /// Returns the key and operation that `action` asks for, if it is a client's request.
     fn requested_operation<'a>(&self, action: &'a Action) -> Option<(&'a str, KeyOperation)> {
         match action {
             Action::Write { key, value, .. } => {
@@ -373,13 +372,11 @@ impl ClientDriver<'_> {
         self.send_request(operation_index, to);
     }
 
-    /// Makes one attempt at an operation, and restarts its timeout.
+    /// Makes one attempt at an operation, and restarts its timeout if it has one.
     pub(super) fn send_request(&mut self, operation_index: usize, to: ServerId) {
         let client = &mut *self.client;
         let settings = client.settings;
-        let Some(operation) = client.in_flight.get_mut(operation_index) else {
-            return;
-        };
+        let operation = &mut client.in_flight[operation_index];
 
         self.observer.on_request_sent(operation.number, to);
         operation.target = to;
@@ -432,7 +429,6 @@ impl ClientDriver<'_> {
             .send_packet(self.cx, self.hosts, from, Address::Server(to), packet);
     }
 
-    /// Handles a server's response at a client.
     pub(crate) fn on_response(&mut self, by: ServerId, response: &Response) {
         let now = self.cx.now;
         let client = &mut *self.client;
@@ -522,7 +518,7 @@ impl ClientDriver<'_> {
             ReadMode::Stale => mode,
             ReadMode::Lease if has_lease => mode,
             ReadMode::Lease | ReadMode::Index if capabilities.reads => ReadMode::Index,
-            _ => ReadMode::Log,
+            ReadMode::Lease | ReadMode::Index | ReadMode::Log => ReadMode::Log,
         }
     }
 
@@ -555,11 +551,11 @@ fn sampler_for(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSample
     }
 }
 
-/// Generates the next operation of an automatic client.
 fn next_invocation(client: &Client, read_mode: ReadMode, rng: KeyedRng) -> Invocation {
     let sequence = client.sequence;
     let sampler = sampler_for(client, sequence, rng);
     let key_index = sampler.key_index(&client.settings) as usize;
+    // The index is out of range only for a client without keys, which uses the empty key.
     let key = client.keys.get(key_index).cloned().unwrap_or_default();
 
     let value = || unique_value(client.id.0, sequence).into();

@@ -25,7 +25,8 @@ const MAX_OVERLAPPING: usize = 16;
 pub(crate) struct Route {
     /// A server on the request's side of any partition. After an attempt, it is the recipient.
     pub(super) home: ServerId,
-    /// The earliest time for the next attempt, or `None` if the timeout has not started.
+    /// The earliest time for the next attempt. An attempt clears it, and it stays `None` while the
+    /// leader works on the request. Otherwise, [`Client::plan_routed_attempts`] starts the timeout.
     due_at: Option<Time>,
 }
 
@@ -94,6 +95,7 @@ impl ClientDriver<'_> {
             .home()
             .and_then(|home| leader_near(home, &sides, self.hosts))
         else {
+            // `plan_routed_attempts` sets the timer once this side has a leader.
             return;
         };
 
@@ -182,7 +184,9 @@ impl Client {
                     .due_at
                     .get_or_insert(now.after_us(self.settings.timeout_us));
             }
-            operation.wakes_at = leader.and(route.due_at);
+
+            // Without a leader, there is nobody to send to, however overdue the request is.
+            operation.wakes_at = if leader.is_some() { route.due_at } else { None };
         }
         self.update_wake_time();
     }

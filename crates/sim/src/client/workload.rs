@@ -3,13 +3,14 @@
 use crate::rng::{KeyedRng, MILLION, Purpose};
 use crate::settings::{ClientSettings, KeyDistribution};
 
+const HOT_KEY_INDEX: u64 = 0;
+
 /// Share of requests that go to the hot key, in parts per million.
 const HOT_PPM: u32 = 900_000;
 
 /// Names of the first keys. Later keys are named `k4`, `k5` and so on.
 const KEYS: [&str; 3] = ["x", "y", "z"];
 
-/// Kind of operation that a client issues next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum NextOperation {
     Write,
@@ -66,11 +67,11 @@ impl OperationSampler {
             }
             KeyDistribution::Hot => {
                 let roll = self.below(ChoiceKind::Key, u64::from(MILLION));
-                let others = keys - 1;
-                match roll.checked_sub(u64::from(HOT_PPM)) {
-                    Some(excess) if others > 0 => 1 + excess % others,
-                    _ => 0,
+                if keys == 1 || roll < u64::from(HOT_PPM) {
+                    return HOT_KEY_INDEX;
                 }
+                // The remaining rolls are spread over the keys after the hot one.
+                1 + (roll - u64::from(HOT_PPM)) % (keys - 1)
             }
         }
     }
@@ -107,7 +108,6 @@ impl OperationSampler {
     }
 }
 
-/// Returns the name of the key with the given zero-based index.
 pub(crate) fn key_name(key_index: u64) -> String {
     match KEYS.get(key_index as usize) {
         Some(name) => (*name).to_owned(),
@@ -161,6 +161,7 @@ mod tests {
         assert_eq!(histogram(1, KeyDistribution::Zipf), [10_000]);
         assert_eq!(histogram(1, KeyDistribution::Hot), [10_000]);
 
+        // Each key should get about a quarter of the 10,000 samples.
         let uniform = histogram(4, KeyDistribution::Uniform);
         assert!(
             uniform.iter().all(|n| (2_300..2_700).contains(n)),
@@ -173,6 +174,7 @@ mod tests {
             assert!(count.abs_diff(share) < 250, "{zipf:?}");
         }
 
+        // The hot key should get 90%, and the other three about 333 samples each.
         let hot = histogram(4, KeyDistribution::Hot);
         assert!((8_800..9_200).contains(&hot[0]), "{hot:?}");
         assert!(hot[1..].iter().all(|n| (250..420).contains(n)), "{hot:?}");
@@ -195,6 +197,7 @@ mod tests {
             counts[sampler.next_operation(&settings) as usize] += 1;
         }
 
+        // In the order of `NextOperation`: 30% writes, 50% reads and 20% compare-and-sets.
         for (count, share) in counts.iter().zip([3_000, 5_000, 2_000]) {
             assert!(count.abs_diff(share) < 250, "{counts:?}");
         }

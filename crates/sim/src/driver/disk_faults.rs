@@ -52,7 +52,6 @@ impl Driver<'_> {
         }
     }
 
-    /// Makes a random prefix of the steps of the oldest pending write durable.
     fn tear_write(&mut self) {
         let host = &mut self.hosts[self.index];
         let Some(first) = host.disk.pending().next() else {
@@ -84,9 +83,13 @@ impl Driver<'_> {
             write: write.id,
         };
 
-        if self.is_rule_enabled(Rule::KeepUnwritten) || !self.discard_unwritten() {
-            self.crash();
+        if !self.is_rule_enabled(Rule::KeepUnwritten) {
+            let continues = self.discard_unwritten();
+            if continues {
+                return;
+            }
         }
+        self.crash();
     }
 
     /// Simulates the bug that `Rule::KeepUnwritten` prevents: the leader discards the entries that
@@ -109,12 +112,12 @@ impl Driver<'_> {
         true
     }
 
-    /// Returns whether a server may start from its disk.
+    /// Prepares the disk for a restart. Returns whether the server may start from it.
     ///
     /// A corrupt record normally prevents this, because its contents are unknown. With
     /// `Rule::DetectCorruption` disabled, the record is mistaken for the end of the log and
     /// truncated.
-    pub(super) fn check_disk_on_restart(&mut self) -> bool {
+    pub(super) fn recover_disk(&mut self) -> bool {
         if !self.hosts[self.index].disk.is_corrupt() {
             return true;
         }
@@ -131,7 +134,7 @@ impl Driver<'_> {
         true
     }
 
-    /// Crashes the server and erases its disk.
+    /// Crashes the server and erases its disk. This always counts as a change.
     pub(crate) fn wipe(&mut self) -> bool {
         self.crash();
         self.hosts[self.index].disk.wipe();
@@ -141,6 +144,7 @@ impl Driver<'_> {
     }
 
     /// Saves the durable contents of the disk, without its faults, for [`Driver::roll_back`].
+    /// This always counts as a change.
     pub(crate) fn back_up(&mut self) -> bool {
         let host = &mut self.hosts[self.index];
         let mut copy = host.disk.clone();

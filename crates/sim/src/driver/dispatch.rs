@@ -7,7 +7,6 @@ use crate::driver::Driver;
 use crate::host::{NodeInput, NodeReply};
 use crate::kv::Request;
 
-/// The kind of node that a host runs.
 enum Backend {
     Core,
     External,
@@ -39,7 +38,6 @@ impl Driver<'_> {
         }
     }
 
-    /// Handles a client's request.
     pub(crate) fn serve(&mut self, request: &Request) {
         match self.backend() {
             Backend::Core => self.serve_core(request),
@@ -121,6 +119,14 @@ impl Driver<'_> {
                 self.drain_outputs();
             }
             Backend::Core | Backend::External => {}
+        }
+    }
+
+    pub(super) fn after_resume(&mut self) {
+        match self.backend() {
+            Backend::Core => {}
+            // Operator inputs, such as a stall, may have been queued during the pause.
+            Backend::External => self.drain_external(),
         }
     }
 }

@@ -31,6 +31,7 @@ pub(crate) struct Driver<'a> {
     pub(crate) hosts: &'a mut [Host],
     pub(crate) cx: &'a mut Context,
     pub(crate) network: &'a mut Network,
+    /// The state that external nodes share, or `None` if the hosts run the core.
     pub(crate) external: Option<&'a mut ExternalCluster>,
     /// Whether the recovery phase has started.
     pub(crate) is_recovering: bool,
@@ -79,7 +80,10 @@ impl Driver<'_> {
 
     /// Takes a snapshot. Returns `false` if the host is not running or has nothing new to include.
     pub(crate) fn snapshot_now(&mut self) -> bool {
-        self.hosts[self.index].is_running() && self.compact()
+        if !self.hosts[self.index].is_running() {
+            return false;
+        }
+        self.compact()
     }
 
     /// Passes `input`, which starts an election, to a node that may start one. Returns whether it

@@ -43,7 +43,12 @@ impl Driver<'_> {
     }
 
     pub(crate) fn restart(&mut self) -> bool {
-        if self.hosts[self.index].up || !self.check_disk_on_restart() {
+        if self.hosts[self.index].up {
+            return false;
+        }
+
+        let is_usable = self.recover_disk();
+        if !is_usable {
             return false;
         }
 
@@ -79,9 +84,8 @@ impl Driver<'_> {
         let was_paused = std::mem::take(&mut host.paused);
         self.network.release_buffered(self.cx, self.id());
 
-        // Operator inputs, such as a stall, may have been queued during the pause.
-        if was_paused && self.external.is_some() {
-            self.drain_external();
+        if was_paused {
+            self.after_resume();
         }
         was_paused
     }

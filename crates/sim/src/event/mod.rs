@@ -175,6 +175,7 @@ impl From<DeliveryOutcome> for LossReason {
             DeliveryOutcome::Cut => LossReason::Cut,
             DeliveryOutcome::Corrupt => LossReason::Corrupt,
             DeliveryOutcome::Evicted => LossReason::LinkFull,
+            // `Arrives` is no loss. The network handles it before converting an outcome.
             DeliveryOutcome::Arrives | DeliveryOutcome::Lost => LossReason::Lost,
         }
     }
@@ -221,6 +222,8 @@ impl From<&ResponseBody> for ReplyKind {
                 CommandResult::Mismatch { .. } => ReplyKind::Mismatch,
                 CommandResult::Value { .. } => ReplyKind::Value,
             },
+            // Of the other responses, only `ResponseBody::Value` completes an operation, so the
+            // rest are never converted.
             _ => ReplyKind::Value,
         }
     }

@@ -223,6 +223,7 @@ impl Capabilities {
             | Action::ForceMembers { .. }
             | Action::Readmit(_)
             | Action::Attack(_) => false,
+            // The remaining actions need no declared feature.
             _ => true,
         }
     }

@@ -51,6 +51,7 @@ mod tests {
             duration_us,
             place: String::new(),
         };
+        // The pauses end at 500, 110, 510 and 990.
         let stalls = [
             stall(0, 500),
             stall(100, 10),

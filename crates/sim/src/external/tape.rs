@@ -110,7 +110,8 @@ impl Tape {
         result
     }
 
-    /// Drops the node after a crash, which frees its resources. The steps are kept.
+    /// Drops the node after a crash, which frees its resources. The steps are kept. If a clone has
+    /// run ahead, the node is in that clone's state and stays alive.
     pub(crate) fn stop(&self) {
         let mut shared = self.lock();
         if shared.steps.len() == self.position {

@@ -201,7 +201,7 @@ mod tests {
         assert_eq!(
             clock.local_time(Time(1_100)),
             Time(1_000),
-            "it got there once"
+            "a reset continues from the highest reading"
         );
     }
 
@@ -211,6 +211,7 @@ mod tests {
         clock.jump_ahead(Time(100), 800);
         clock.jump_back(Time(200), 800);
 
+        // The clock read 1,000 just before it jumped back.
         assert!(clock.is_accurate());
         assert!(!clock.is_steady(Time(999)));
         assert!(clock.is_steady(Time(1_000)));

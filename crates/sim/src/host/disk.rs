@@ -42,7 +42,8 @@ pub struct PendingWrite {
     pub(crate) issued_in: u64,
     /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
     pub removes_stale_log: bool,
-    /// The records of an external node. The other fields then hold their assumed meaning.
+    /// The opaque records of an external node. The other fields then hold the state that the node
+    /// has reported, which the records are assumed to contain.
     pub(crate) records: Option<Box<RecordWrite>>,
 }
 
@@ -97,7 +98,7 @@ pub struct Disk {
     snapshot: Option<Arc<Snapshot>>,
     /// The snapshots that may still be needed, with their serialized data.
     images: Vec<(Arc<Snapshot>, Arc<[u8]>)>,
-    /// A partially received snapshot.
+    /// A partially received snapshot, with its bytes so far.
     partial: Option<(Arc<Snapshot>, Vec<u8>)>,
     /// A durable copy of the state machine, with its last applied index.
     state_machine: Option<(Index, Arc<Store>)>,
@@ -385,9 +386,8 @@ impl Disk {
     /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
     /// the log. Returns that entry's index, or `None` if there is no entry after the snapshot.
     pub(crate) fn truncate_corrupt_entry(&mut self) -> Option<Index> {
-        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         let damaged = self.entries().last()?.index;
-        if Some(damaged) <= covered {
+        if damaged <= self.covered().index {
             return None;
         }
 
@@ -538,6 +538,7 @@ impl Disk {
     ) {
         let mut bytes = match self.partial.take() {
             Some((other, bytes)) if other == *snapshot => bytes,
+            // The chunk starts a new snapshot, which displaces any other partial one.
             _ => Vec::new(),
         };
         bytes.truncate(offset as usize);
@@ -564,7 +565,7 @@ impl Disk {
         }
     }
 
-    /// Erases the disk.
+    /// Erases the disk, and with it any faults and latency settings.
     pub(crate) fn wipe(&mut self) {
         *self = Disk::default();
     }

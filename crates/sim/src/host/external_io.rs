@@ -19,6 +19,7 @@ const MAX_INDEX_GAP: u64 = 1_000;
 pub(crate) struct ExternalCluster {
     pub(crate) implementation: External,
     pub(crate) capabilities: Capabilities,
+    /// The number of events after which the run ends, if the nodes are replayed from a recording.
     pub(crate) recorded_events: Option<u64>,
     /// The number of events so far.
     pub(crate) events: u64,
@@ -26,12 +27,14 @@ pub(crate) struct ExternalCluster {
     pub(crate) requests: ChunkedVec<Option<Command>>,
     /// The highest number of a command that any node has applied, or 0.
     pub(crate) newest_applied_request: u64,
-    /// The command that was first applied at each index, from which snapshots are rebuilt.
+    /// The command that was first applied at each index from 1 on, or `None` for an entry without
+    /// a command. Snapshots are rebuilt from these.
     pub(crate) applied: ChunkedVec<Option<Command>>,
     /// The indexes of the no-op entries that a snapshot covered before any server had applied them.
     pub(crate) compacted_no_ops: BTreeSet<Index>,
     /// The tapes of the nodes that have crashed, each with its [`NodeIo::held_outputs`] then.
     pub(crate) finished_tapes: ChunkedVec<(Tape, usize)>,
+    /// The error that ended the run. Once it is set, no node gets another input.
     pub(crate) error: Option<NodeError>,
     /// The number of messages that the nodes have sent.
     pub(crate) sent: u64,
@@ -47,17 +50,23 @@ pub(crate) struct ExternalCluster {
 pub(crate) struct NodeIo {
     /// The node's tape, unless the node is down.
     pub(crate) tape: Option<Tape>,
+    /// The time on the host's clock at which the node has asked for an [`Input::Timer`].
     pub(crate) wake_at: Option<Time>,
+    /// The step that waits for a sync. While there is one, new inputs stay in `inbox`.
     pub(crate) held: Option<HeldStep>,
     pub(crate) inbox: VecDeque<QueuedInput>,
-    /// [`QueuedInput::follows_disorder`] of the latest input.
+    /// [`QueuedInput::follows_disorder`] of the latest input. It is set before each step, and the
+    /// messages of that step inherit it, including those that wait for a sync.
     pub(crate) follows_disorder: bool,
     /// The inputs that the node has worked on in the event `inputs_event`.
     pub(crate) inputs: Vec<Input<MessageInfo>>,
     pub(crate) inputs_event: u64,
     pub(crate) unsynced: Unsynced,
+    /// Present if the node's state has changed since the observer last saw it.
     pub(crate) unchecked: Option<UncheckedReport>,
+    /// The unanswered proposals, by the number that the node knows them by.
     pub(crate) proposals: BTreeMap<u64, PendingRequest>,
+    /// The unanswered reads, which share their numbering with the proposals.
     pub(crate) reads: BTreeMap<u64, PendingRequest>,
     /// The last index that the node itself has applied or restored. The state machine is ahead of
     /// it if the node has skipped entries since.
@@ -118,7 +127,8 @@ impl ExternalCluster {
 
     /// Rejects an index that is far beyond all applied entries and the node's `last` entry.
     pub(crate) fn check_index(&self, index: u64, last: Index, what: &str) -> Result<(), NodeError> {
-        // Each new entry takes an event, so a node cannot get far by skipping entries repeatedly.
+        // Accepting an index raises the known one, so a faulty node could climb by one gap after
+        // another. The number of events caps that, because new entries take events.
         let known = last
             .0
             .max(self.applied.len() as u64)
@@ -132,7 +142,6 @@ impl ExternalCluster {
     }
 }
 
-/// A step that is blocked on a sync.
 #[derive(Clone, Debug)]
 pub(crate) struct HeldStep {
     pub(crate) result: Arc<StepResult>,
@@ -147,7 +156,8 @@ pub(crate) struct QueuedInput {
     pub(crate) info: MessageInfo,
     /// A message's sequence number, or 0 for any other input.
     pub(crate) sequence: u64,
-    /// Whether it is a duplicated or overtaken message, or ends a chain of messages that one began.
+    /// Whether this message was duplicated or overtaken, or was sent in response to one that was,
+    /// directly or through further messages.
     pub(crate) follows_disorder: bool,
 }
 

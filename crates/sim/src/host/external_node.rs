@@ -33,6 +33,7 @@ pub struct ExternalNode {
     pub term: Term,
     /// The candidate that it has voted for in that term.
     pub voted_for: Option<ServerId>,
+    /// The leader of the current term, as reported or as inferred from a received message.
     pub(crate) leader: Option<ServerId>,
     /// The log, as far as the node reports it.
     pub log: ReportedLog,
@@ -41,9 +42,13 @@ pub struct ExternalNode {
     pub commit: Index,
     /// The index of the last entry that it has applied.
     pub applied: Index,
+    /// The index up to which the log is assumed to be durable. Nodes do not report it, so the
+    /// driver derives it from the writes that have completed.
     pub(crate) stable: Index,
     /// The membership that it currently uses, with the declared quorum sizes.
     pub configuration: Arc<Configuration>,
+    /// The last of `changes` that has taken effect, or zero. It can depend on `applied`, so call
+    /// [`ExternalNode::update_configuration_index`] after applying an entry.
     pub(crate) configuration_index: Index,
     /// The indexes of the membership entries in the log, in order.
     pub(crate) changes: Vec<Index>,
@@ -53,18 +58,29 @@ pub struct ExternalNode {
     pub(crate) votes: Vec<(ServerId, bool)>,
     /// The latest report, as it was received.
     pub status: Status,
+    /// The driver's own state for this node, such as queued inputs and unanswered requests.
     pub(crate) io: NodeIo,
 }
 
 /// The effect of a report on the log.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LogDelta {
-    /// Whether the log contained the last entry of the new snapshot, if there is one.
-    pub(crate) snapshot_kept_log: Option<bool>,
+    pub(crate) snapshot: SnapshotChange,
     /// The first and last index of the deleted entries.
     pub(crate) removed: Option<(Index, Index)>,
     /// The first index that was deleted, replaced or appended.
     pub(crate) first: Option<Index>,
+}
+
+/// Whether a report has a new snapshot, and what became of the log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum SnapshotChange {
+    #[default]
+    Unchanged,
+    /// The log contained the snapshot's last entry, so the later entries remain.
+    KeptLog,
+    /// The log lacked the snapshot's last entry, and was discarded (§7).
+    DroppedLog,
 }
 
 impl ExternalNode {
@@ -154,12 +170,10 @@ impl ExternalNode {
         self.io.wake_at
     }
 
-    /// Returns the number of reads that the node has neither answered nor refused.
     pub(crate) fn pending_reads(&self) -> usize {
         self.io.reads.len()
     }
 
-    /// Returns the indexes up to `last` of the commands in the log that have not been applied.
     fn unapplied_commands(&self, last: Index) -> Vec<Index> {
         let first = self.applied.max(self.log.base().index).next();
         (first.0..=last.min(self.log.last().index).0)
@@ -172,7 +186,8 @@ impl ExternalNode {
             .collect()
     }
 
-    /// Takes over a node's report. `servers` is the number of hosts.
+    /// Validates a node's report and copies it. Without a `status`, the previous one still holds.
+    /// `servers` is the number of hosts.
     pub(crate) fn update(
         &mut self,
         status: Option<&Status>,
@@ -185,20 +200,12 @@ impl ExternalNode {
         }
         self.commit = Index(self.status.commit_index.max(self.status.snapshot_index));
 
-        let mut delta = LogDelta::default();
-        if cluster.capabilities.reports_log {
-            // Look up the commands first, because the snapshot removes them from the log.
-            let commands = self.unapplied_commands(Index(self.status.snapshot_index));
-            delta.snapshot_kept_log = self.update_snapshot(cluster)?;
-            if delta.snapshot_kept_log == Some(true) {
-                self.io.compacted_commands.extend(commands);
-            }
-
-            self.update_log(change, cluster, servers, &mut delta)?;
-            self.commit = self.commit.min(self.log.last().index);
+        let delta = if cluster.capabilities.reports_log {
+            self.update_snapshot_and_log(change, cluster, servers)?
         } else {
             self.update_snapshot(cluster)?;
-        }
+            LogDelta::default()
+        };
 
         self.update_configuration_index(cluster.capabilities.membership);
         Ok(delta)
@@ -255,6 +262,8 @@ impl ExternalNode {
             let id = server_id(progress.id, servers)?;
             let match_index = Index(progress.match_index.min(MAX_NUMBER));
             let next_index = progress.next_index.map(|next| Index(next.min(MAX_NUMBER)));
+            // Nodes report at most the two indexes. Fill in the rest as for a follower in normal
+            // replication with nothing in flight. `SimNode::next_index` hides a guessed index.
             self.followers.push(FollowerProgress {
                 id,
                 match_index,
@@ -273,15 +282,38 @@ impl ExternalNode {
         Ok(())
     }
 
-    /// Takes over the reported snapshot. If it is new, returns whether the log contained its last
-    /// entry.
-    fn update_snapshot(&mut self, cluster: &ExternalCluster) -> Result<Option<bool>, NodeError> {
+    fn update_snapshot_and_log(
+        &mut self,
+        change: Option<&LogChange>,
+        cluster: &ExternalCluster,
+        servers: u64,
+    ) -> Result<LogDelta, NodeError> {
+        // Look up the commands first, because the snapshot removes them from the log.
+        let commands = self.unapplied_commands(Index(self.status.snapshot_index));
+        let snapshot = self.update_snapshot(cluster)?;
+        if snapshot == SnapshotChange::KeptLog {
+            self.io.compacted_commands.extend(commands);
+        }
+
+        let old_last = self.log.last().index;
+        let first = self.update_log(change, cluster, servers)?;
+        self.commit = self.commit.min(self.log.last().index);
+
+        let first_removed = first.filter(|&first| first <= old_last);
+        Ok(LogDelta {
+            snapshot,
+            removed: first_removed.map(|first| (first, old_last)),
+            first,
+        })
+    }
+
+    fn update_snapshot(&mut self, cluster: &ExternalCluster) -> Result<SnapshotChange, NodeError> {
         let last = Position {
             index: Index(self.status.snapshot_index),
             term: Term(self.status.snapshot_term),
         };
         if last == self.log.base() {
-            return Ok(None);
+            return Ok(SnapshotChange::Unchanged);
         }
 
         if last.index == Index::ZERO {
@@ -291,63 +323,77 @@ impl ExternalNode {
         }
         cluster.check_index(last.index.0, self.log.last().index, "a snapshot at")?;
 
+        // Nodes report only a snapshot's position. The current membership and this server stand in
+        // for its own, and it has no size because the simulator never sees its data.
         self.snapshot = Some(Arc::new(Snapshot {
             last,
             configuration: Arc::clone(&self.configuration),
             taken_by: self.config.id,
             size_bytes: 0,
         }));
-        Ok(Some(self.log.rebase(last)))
+
+        let kept_log = self.log.rebase(last);
+        Ok(if kept_log {
+            SnapshotChange::KeptLog
+        } else {
+            SnapshotChange::DroppedLog
+        })
     }
 
+    /// Returns the first index that was deleted, replaced or appended, if any.
     fn update_log(
         &mut self,
         change: Option<&LogChange>,
         cluster: &ExternalCluster,
         servers: u64,
-        delta: &mut LogDelta,
-    ) -> Result<(), NodeError> {
+    ) -> Result<Option<Index>, NodeError> {
         let base = self.log.base().index;
         let old_last = self.log.last().index;
-        let reported_last = self.status.last_index;
+        let reported_last = Index(self.status.last_index);
         let (first, entries) = match change {
-            Some(change) => (change.first, &change.entries[..]),
+            Some(change) => (Index(change.first), &change.entries[..]),
             // Without new entries, the log can only have become shorter.
-            None => (old_last.0.min(reported_last) + 1, &[][..]),
+            None => (old_last.min(reported_last).next(), &[][..]),
         };
 
-        if first <= base.0 || first > old_last.0 + 1 {
+        if first <= base || first > old_last.next() {
             return Err(adapter_error(format!(
                 "reported a log change at index {first}, but its snapshot ends at index {base} and \
                  its log at index {old_last}"
             )));
         }
-        let last = first + entries.len() as u64 - 1;
+        let last = first.previous().plus(entries.len() as u64);
         if last != reported_last {
             return Err(adapter_error(format!(
                 "reported a `last_index` of {reported_last}, but entries up to index {last}"
             )));
         }
 
-        for (info, index) in entries.iter().zip((first..).map(Index)) {
+        let mut first_changed = None;
+        for (info, index) in entries.iter().zip((first.0..).map(Index)) {
             let entry = entry(index, info, cluster, servers)?;
             // Entries that are reported again unchanged must not count as overwritten.
-            if self.log.get(index) != Some(&entry) {
-                self.truncate_from(index, delta);
-                delta.first.get_or_insert(index);
-                self.changes.extend(entry.configuration().map(|_| index));
-                self.log.push(entry);
+            if self.log.get(index) == Some(&entry) {
+                continue;
             }
+
+            first_changed.get_or_insert(index);
+            self.truncate_from(index);
+            if entry.configuration().is_some() {
+                self.changes.push(index);
+            }
+            self.log.push(entry);
         }
-        self.truncate_from(Index(last + 1), delta);
-        Ok(())
+
+        if last < old_last {
+            first_changed.get_or_insert(last.next());
+        }
+        self.truncate_from(last.next());
+        Ok(first_changed)
     }
 
-    fn truncate_from(&mut self, first: Index, delta: &mut LogDelta) {
-        let last = self.log.last().index;
-        if first <= last {
-            delta.removed = Some((first, last));
-            delta.first.get_or_insert(first);
+    fn truncate_from(&mut self, first: Index) {
+        if first <= self.log.last().index {
             self.log.truncate_from(first);
             self.stable = self.stable.min(first.previous());
         }
@@ -356,7 +402,6 @@ impl ExternalNode {
         self.changes.truncate(kept);
     }
 
-    /// Finds the latest membership entry that has taken effect under `model`.
     pub(crate) fn update_configuration_index(&mut self, model: MembershipModel) {
         let is_in_effect =
             |index: &Index| model == MembershipModel::OnAppend || *index <= self.applied;
@@ -365,7 +410,6 @@ impl ExternalNode {
     }
 }
 
-/// Validates a reported entry and converts it to the core's type.
 fn entry(
     index: Index,
     info: &EntryInfo,
@@ -390,6 +434,7 @@ fn entry(
                  `MembershipModel::OnAppend` requires"
             )));
         }
+        // The members are unknown, so an empty configuration merely marks the entry as a change.
         EntryKind::Membership(None) => Payload::Configuration(Arc::new(Configuration::joining())),
     };
 
@@ -400,7 +445,6 @@ fn entry(
     })
 }
 
-/// Validates a reported membership and converts it to the core's type.
 fn configuration(membership: &Membership, servers: u64) -> Result<Configuration, NodeError> {
     let voters = distinct_server_ids(&membership.voters, servers)?;
     let outgoing = distinct_server_ids(&membership.outgoing_voters, servers)?;
@@ -416,7 +460,6 @@ fn configuration(membership: &Membership, servers: u64) -> Result<Configuration,
     })
 }
 
-/// Validates reported server IDs, and returns them sorted and without duplicates.
 fn distinct_server_ids(reported: &[u64], servers: u64) -> Result<Vec<ServerId>, NodeError> {
     let mut ids = reported
         .iter()
@@ -427,7 +470,6 @@ fn distinct_server_ids(reported: &[u64], servers: u64) -> Result<Vec<ServerId>, 
     Ok(ids)
 }
 
-/// Validates a reported server ID in a cluster of this many `servers`.
 pub(crate) fn server_id(id: u64, servers: u64) -> Result<ServerId, NodeError> {
     if (1..=servers).contains(&id) {
         return Ok(ServerId(id));

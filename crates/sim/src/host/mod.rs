@@ -58,6 +58,7 @@ pub(crate) struct PendingClientRead {
 pub struct Host {
     pub(crate) id: ServerId,
     pub(crate) up: bool,
+    /// Implies `up`, because a crash ends a pause.
     pub(crate) paused: bool,
     pub(crate) incarnation: u32,
     pub(crate) node: SimNode,
@@ -74,6 +75,7 @@ pub struct Host {
     /// The completion time and last index of the entries or snapshot being applied.
     pub(crate) applying: Option<(Time, Index)>,
     pub(crate) caller: Caller,
+    /// The disk contents that a rollback restores.
     pub(crate) backup: Option<Box<Disk>>,
     /// The server's commit index when it last crashed.
     pub(crate) commit_at_crash: Index,

@@ -201,9 +201,10 @@ impl SimNode {
         match &self.0 {
             Backend::Core(node) => node.has_caught_up(id),
             Backend::External(node) => {
+                // A leader need not report progress. Waiting for it could then last forever.
                 let progress = self.follower(id);
-                progress.is_none_or(|progress| progress.match_index >= node.commit)
-                    && self.is_leader()
+                self.is_leader()
+                    && progress.is_none_or(|progress| progress.match_index >= node.commit)
             }
         }
     }
@@ -211,14 +212,19 @@ impl SimNode {
     /// Returns whether the node is a leader that can start a membership change: it has committed an
     /// entry of its term, and no other change or leadership transfer is in progress.
     pub fn accepts_membership_change(&self) -> bool {
+        // A library may put a change into effect only when it applies the entry.
+        let has_unapplied_change = self.external().is_some_and(|node| {
+            node.changes
+                .last()
+                .is_some_and(|&index| index > node.applied)
+        });
+
         self.is_leader()
             && self.log().term_at(self.commit_index()) == Some(self.term())
             && self.configuration_index() <= self.commit_index()
             && !self.configuration().is_joint()
             && self.transfer_target().is_none()
-            && self
-                .external()
-                .is_none_or(|node| node.changes.last() <= Some(&node.applied))
+            && !has_unapplied_change
     }
 }
 
@@ -289,6 +295,7 @@ impl SimNode {
     pub fn timer(&self) -> Option<Time> {
         match &self.0 {
             Backend::Core(node) => node.timer(),
+            // External nodes do not report the time of their next heartbeat.
             Backend::External(node) if node.role == Role::Leader => None,
             Backend::External(node) => node.status.election_deadline_us.map(Time),
         }

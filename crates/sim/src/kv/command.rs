@@ -39,6 +39,7 @@ struct CommandData {
     first_pending: u64,
     key: Arc<str>,
     kind: CommandKind,
+    // Computed once here, rather than by each server that handles the command.
     hash: u64,
     hash_of_value: u64,
 }

@@ -69,7 +69,7 @@ fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
     avalanche(mix(u64::from(client.0), first_unacked))
 }
 
-/// Hashes the result of a command.
+/// Returns a hash of a command's result, which tells an unset key from an empty value.
 pub fn hash_of_outcome(outcome: &CommandResult) -> u64 {
     // The numbers only need to differ between the variants.
     let (kind, value) = match outcome {
@@ -113,18 +113,8 @@ pub struct ApplyResult {
 }
 
 impl Session {
-    /// Evicts the results that `command` acknowledges, then returns the cached result if the
-    /// command is a duplicate.
-    fn check_duplicate(
-        &mut self,
-        command: &Command,
-        digest: &mut StoreDigest,
-    ) -> Option<CommandResult> {
-        if command.first_pending() > self.first_unacked {
-            self.evict_before(command.client(), command.first_pending(), digest);
-        }
-
-        let sequence = command.sequence();
+    /// Returns the result to repeat if the command with this `sequence` number is a duplicate.
+    fn duplicate_result(&self, sequence: u64) -> Option<CommandResult> {
         if sequence < self.first_unacked {
             return Some(CommandResult::Expired);
         }
@@ -134,7 +124,6 @@ impl Session {
         (cached.sequence == sequence).then(|| cached.outcome.clone())
     }
 
-    /// Evicts the results before sequence number `first`, and updates the digest.
     #[inline]
     fn evict_before(&mut self, client: ClientId, first: u64, digest: &mut StoreDigest) {
         digest.remove(hash_of_first_unacked(client, self.first_unacked));
@@ -155,7 +144,6 @@ impl Session {
             .partition_point(|cached| cached.sequence < sequence)
     }
 
-    /// Caches a command's result and updates the digest.
     fn cache_result(
         &mut self,
         client: ClientId,
@@ -194,7 +182,10 @@ impl Store {
         }
 
         let session = sessions.entry(command.client()).or_default();
-        if let Some(outcome) = session.check_duplicate(command, digest) {
+        if command.first_pending() > session.first_unacked {
+            session.evict_before(command.client(), command.first_pending(), digest);
+        }
+        if let Some(outcome) = session.duplicate_result(sequence) {
             return ApplyResult {
                 outcome,
                 duplicate: true,
@@ -259,23 +250,19 @@ fn execute(
     digest: &mut StoreDigest,
 ) -> CommandResult {
     let key = command.shared_key();
-    let (expected, value) = match command.kind() {
-        CommandKind::Set { value } => (None, value),
-        CommandKind::CompareAndSet { expected, value } => (Some(expected.as_ref()), value),
+    let stored = values.get_mut(key);
+    let current = stored.as_ref().map(|stored| &stored.value);
+    let value = match command.kind() {
         CommandKind::Get => {
-            let value = values.get(key).map(|stored| Arc::clone(&stored.value));
+            let value = current.cloned();
             return CommandResult::Value { value };
         }
-    };
-
-    let stored = values.get_mut(key);
-    if let Some(expected) = expected {
-        let current = stored.as_ref().map(|stored| &stored.value);
-        if current != expected {
+        CommandKind::CompareAndSet { expected, .. } if current != expected.as_ref() => {
             let current = current.cloned();
             return CommandResult::Mismatch { current };
         }
-    }
+        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => value,
+    };
 
     let hash = command.hash_of_value();
     let value = Arc::clone(value);
@@ -367,7 +354,6 @@ fn push_outcome(image: &mut Vec<u8>, outcome: &CommandResult) {
     }
 }
 
-/// Reads the session of `client`, and adds its contribution to `digest`.
 fn take_session(rest: &mut &[u8], client: ClientId, digest: &mut StoreDigest) -> Option<Session> {
     let mut session = Session {
         first_unacked: take_u64(rest)?,
@@ -523,18 +509,18 @@ mod tests {
     #[test]
     fn serialization_round_trips() {
         let mut store = Store::default();
-        for image in [store.image(true), {
-            store.apply(&Command::new(C1, 1, "x", "5"), true);
-            store.apply(&cas(2, 1, Some("4"), "6"), true);
-            store.apply(&get(3, 1), true);
-            store.apply(&Command::new(ClientId(2), 9, "a \u{e9}", ""), true);
-            store.image(true)
-        }] {
-            let restored = Store::from_image(&image).expect("an image");
-            assert_eq!(restored.image(true), image);
+        let empty_image = store.image(true);
+        store.apply(&Command::new(C1, 1, "x", "5"), true);
+        store.apply(&cas(2, 1, Some("4"), "6"), true);
+        store.apply(&get(3, 1), true);
+        store.apply(&Command::new(ClientId(2), 9, "a \u{e9}", ""), true);
+        let image = store.image(true);
+
+        for image in [&empty_image, &image] {
+            let restored = Store::from_image(image).expect("an image");
+            assert_eq!(&restored.image(true), image);
         }
 
-        let image = store.image(true);
         let mut restored = Store::from_image(&image).expect("an image");
         assert_eq!(restored.get("x"), Some("5"));
         let retry = restored.apply(&cas(2, 1, Some("4"), "6"), true);
@@ -548,6 +534,7 @@ mod tests {
             // Truncated input must not panic: it is either rejected or decodes as a smaller store.
             let _ = Store::from_image(&image[..length]);
         }
+        // Six bytes end within the first client's ID, which follows the four-byte session count.
         assert!(Store::from_image(&image[..6]).is_none());
     }
 
@@ -571,6 +558,7 @@ mod tests {
             digests.push(store.digest());
         }
 
+        // The empty store and the four distinct commands each have a digest of their own.
         digests.dedup();
         assert_eq!(digests.len(), 5, "repetitions change nothing");
     }

@@ -262,9 +262,10 @@ pub struct InFlightMessage {
     pub outcome: DeliveryOutcome,
     /// The time since which the message has been held, if it is being held.
     pub held_at: Option<Time>,
-    /// Whether the message is held because its link is clogged.
+    /// Whether the message is held because its link is clogged. If so, `held_at` is set too.
     pub clogged: bool,
-    /// Whether the message has already been queued at a slow receiver.
+    /// Whether the message has reached a slow receiver and been queued there. If so, `ends_at` is
+    /// the time at which the receiver has processed it.
     pub(crate) was_queued: bool,
     /// The sequence number of the original, if this message is a duplicate.
     pub copy_of: Option<u32>,

@@ -31,6 +31,9 @@ pub(super) fn site_of(cx: &Context, endpoint: Address) -> Option<ServerId> {
 
 impl Network {
     /// Returns the RNG key for a message's latency and outcome.
+    ///
+    /// An application also runs without Raft, sending other messages. Keying by link and time
+    /// instead of by message gives both versions the same network conditions.
     pub(super) fn transit_rng_key(&self, cx: &Context, id: MessageId) -> [u64; 4] {
         match cx.settings.application {
             Some(_) => self.time_rng_key(id.from, id.to, cx.now),

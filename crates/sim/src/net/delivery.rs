@@ -113,7 +113,10 @@ impl Network {
         }
         let ends_after_us = match outcome {
             DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt => latency_us,
-            _ => latency_us / 2,
+            // The message disappears halfway along the link.
+            DeliveryOutcome::Lost | DeliveryOutcome::Cut | DeliveryOutcome::Evicted => {
+                latency_us / 2
+            }
         };
 
         // A backlog caused by a fault is bounded by evicting messages, like any real queue. A
@@ -153,8 +156,6 @@ impl Network {
         slot
     }
 
-    /// Samples a message's transit from its link, and then overrides the outcome for an ordered
-    /// connection or a partitioned client.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn choose_transit(
         &mut self,
@@ -187,7 +188,6 @@ impl Network {
         transit
     }
 
-    /// Returns the RNG key for random decisions about a message.
     pub(crate) fn message_rng_key(&self, id: MessageId) -> [u64; 4] {
         let endpoints = self.link_rng_key(id.from, id.to);
         let kind = match id.kind {
@@ -234,8 +234,14 @@ impl Network {
             return true;
         }
 
-        // A slow server spends no time on a message that transport security rejects.
-        if host.slow_us == 0 || message.was_queued || self.rejection_reason(cx, slot).is_some() {
+        if host.slow_us == 0 || message.was_queued {
+            return false;
+        }
+
+        // A slow server verifies a message before queuing it, and so spends no time on one that it
+        // rejects. `receive` then verifies that message again, and records its loss.
+        let rejection = self.verify_arrival(cx, slot);
+        if rejection.is_some() {
             return false;
         }
 
@@ -288,7 +294,6 @@ impl Network {
         }
     }
 
-    /// Returns whether the message in `slot` is set to arrive at a server that is paused.
     pub(crate) fn arrives_at_paused_server(&self, hosts: &[Host], slot: u32) -> bool {
         let Some(message) = self.queue.get(slot) else {
             return false;
@@ -312,7 +317,7 @@ impl Network {
         };
         let loss = match message.outcome {
             DeliveryOutcome::Arrives if is_receiver_down => Some(LossReason::ReceiverDown),
-            DeliveryOutcome::Arrives => self.rejection_reason(cx, slot),
+            DeliveryOutcome::Arrives => self.verify_arrival(cx, slot),
             outcome => Some(outcome.into()),
         };
 

@@ -13,7 +13,7 @@ use crate::action::DutyCycle;
 use crate::message::{DeliveryOutcome, MESSAGE_KINDS, MessageId, MessageKind};
 use crate::net::queue::ordering_key;
 use crate::rng::lognormal::LogNormalCache;
-use crate::rng::{KeyedRng, Purpose};
+use crate::rng::{KeyedRng, MILLION, Purpose};
 use crate::settings::{LinkChange, LinkSettings};
 
 /// The default maximum number of in-flight messages on a link that is faulty or leads to a paused
@@ -36,6 +36,7 @@ const SECOND_US: u64 = 1_000_000;
 /// One direction of the connection between two endpoints.
 ///
 /// Its settings and faults change only through its methods, which keep `fast_path` up to date.
+/// If a mutating method returns `bool`, it reports whether the setting or fault changed.
 #[derive(Clone, Debug)]
 pub struct Link {
     /// The link's network characteristics.
@@ -109,7 +110,6 @@ impl Link {
         }
     }
 
-    /// Replaces the link's settings.
     pub(crate) fn configure(&mut self, settings: LinkSettings) {
         // A new speed applies at once. Otherwise, a repaired link would stay blocked until the last
         // slow message had arrived.
@@ -124,7 +124,6 @@ impl Link {
         self.refresh_fast_path();
     }
 
-    /// Applies `change` to the link's settings. Returns whether they changed.
     pub(crate) fn change_settings(&mut self, change: LinkChange) -> bool {
         let mut settings = self.settings;
         settings.change(change);
@@ -134,14 +133,16 @@ impl Link {
         changed
     }
 
-    /// Sets whether the link is cut, without stopping any flapping. Returns whether it changed.
+    /// Sets whether the link is cut, without stopping any flapping.
     pub(crate) fn set_cut(&mut self, cut: bool) -> bool {
         std::mem::replace(&mut self.cut, cut) != cut
     }
 
-    /// Clears any cut or flapping. Returns whether the link changed.
+    /// Clears any cut or flapping, but not a clog.
     pub(crate) fn restore(&mut self) -> bool {
-        self.set_cut(false) | self.stop_flapping()
+        let was_cut = self.set_cut(false);
+        let was_flapping = self.stop_flapping();
+        was_cut || was_flapping
     }
 
     /// Starts flapping, with a period that begins at `now`. Returns whether the duty cycle is new.
@@ -151,21 +152,19 @@ impl Link {
         previous.is_none_or(|(previous, _)| previous != duty_cycle)
     }
 
-    /// Stops flapping. Returns whether the link was flapping.
     pub(crate) fn stop_flapping(&mut self) -> bool {
         let was_flapping = self.flaps.take().is_some();
         self.refresh_fast_path();
         was_flapping
     }
 
-    /// Clogs the link. Returns whether it changed.
     pub(crate) fn clog(&mut self) -> bool {
         let was_clogged = std::mem::replace(&mut self.clogged, true);
         self.refresh_fast_path();
         !was_clogged
     }
 
-    /// Unclogs the link, which does not release its held messages. Returns whether it changed.
+    /// Unclogs the link, which does not release its held messages.
     pub(crate) fn unclog(&mut self) -> bool {
         let was_clogged = std::mem::replace(&mut self.clogged, false);
         self.refresh_fast_path();
@@ -176,7 +175,8 @@ impl Link {
         self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();
     }
 
-    /// Samples the latency and outcome of a message sent at `now`.
+    /// Samples the latency and outcome of a message sent at `now`. If the bandwidth is limited,
+    /// this also occupies the link while it transmits the `bytes`.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn sample_transit(
         &mut self,
@@ -277,8 +277,8 @@ impl Link {
     /// Allocates the sequence number for the next message of this kind.
     pub(crate) fn next_number(&mut self, kind: MessageKind, term: Term) -> u32 {
         if term > self.term {
-            // A server's term never decreases, so messages can be numbered per term. Their IDs then
-            // survive changes to earlier terms.
+            // A server's term never decreases, so messages can be numbered per term. A message then
+            // keeps its ID when an edit to the scenario changes the traffic of earlier terms.
             self.term = term;
             self.numbers[..KINDS_NUMBERED_PER_TERM].fill(0);
         }
@@ -289,9 +289,8 @@ impl Link {
     }
 }
 
-/// Returns whether a link that started flapping at `since` is down at `now`.
 fn is_down((duty_cycle, since): (DutyCycle, Time), now: Time) -> bool {
     let phase_us = now.0.saturating_sub(since.0) % duty_cycle.period_us.max(1);
     // Cannot overflow: a period is at most one hour.
-    phase_us * SECOND_US >= duty_cycle.period_us * u64::from(duty_cycle.up_ppm)
+    phase_us * u64::from(MILLION) >= duty_cycle.period_us * u64::from(duty_cycle.up_ppm)
 }

@@ -1,6 +1,10 @@
 //! Injects faults into network links. A partition cuts links. A clogged link holds messages back
 //! until it is unclogged. A flapping link goes down and up repeatedly. A link with limited capacity
 //! drops messages when too many are in flight.
+//!
+//! The methods that take `groups` get the servers that an action's selectors resolved to. Except
+//! in a partition, the first group holds the senders and the second the receivers. A method that
+//! returns `bool` reports whether any link changed, so that an action without effect is skipped.
 
 use raftworks_core::{ServerId, Time};
 
@@ -13,9 +17,15 @@ use crate::net::link::Link;
 use crate::rng::Purpose;
 use crate::settings::LinkChange;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Rewiring {
+    Cut,
+    Connect,
+    /// Leaves the link as it is, even if it is flapping.
+    Keep,
+}
+
 impl Network {
-    /// Calls `act` on each link from the first of `groups` to the second. Returns whether any call
-    /// reported a change.
     pub(crate) fn for_each_link(
         &mut self,
         groups: &[Vec<ServerId>],
@@ -28,14 +38,10 @@ impl Network {
         changed
     }
 
-    /// Changes the settings of the links from the first of `groups` to the second. Returns whether
-    /// any link changed.
     pub(crate) fn change_links(&mut self, groups: &[Vec<ServerId>], change: LinkChange) -> bool {
         self.for_each_link(groups, |link| link.change_settings(change))
     }
 
-    /// Makes the links from the first of `groups` to the second flap. Returns whether any link
-    /// changed.
     pub(crate) fn flap(
         &mut self,
         cx: &Context,
@@ -46,37 +52,40 @@ impl Network {
     }
 
     /// Cuts the links between `groups`, and restores those within each. A single group is only
-    /// isolated from the other servers. Returns whether any link changed.
+    /// isolated from the other servers.
     pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> bool {
         if let [group] = groups {
             return self.isolate(group);
         }
 
-        // A server that is in no group keeps its links.
         let group_of = |server| groups.iter().position(|group| group.contains(&server));
-        self.rewire(|from, to| Some(group_of(from)? != group_of(to)?))
-    }
-
-    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
-    fn isolate(&mut self, servers: &[ServerId]) -> bool {
-        self.rewire(|from, to| {
-            let crosses = servers.contains(&from) != servers.contains(&to);
-            if crosses { Some(true) } else { None }
+        self.rewire(|from, to| match (group_of(from), group_of(to)) {
+            (Some(sender), Some(receiver)) if sender == receiver => Rewiring::Connect,
+            (Some(_), Some(_)) => Rewiring::Cut,
+            // A server that is in no group keeps its links.
+            (None, _) | (_, None) => Rewiring::Keep,
         })
     }
 
-    /// Cuts and restores the links between servers to form `shape`. Returns whether any link
-    /// changed.
+    fn isolate(&mut self, servers: &[ServerId]) -> bool {
+        self.rewire(|from, to| {
+            if servers.contains(&from) == servers.contains(&to) {
+                Rewiring::Keep
+            } else {
+                Rewiring::Cut
+            }
+        })
+    }
+
+    /// Forms `shape`. `bridge` holds the servers that a [`Topology::Bridge`] selects, and has no
+    /// effect on the other shapes.
     pub(crate) fn shape_links(&mut self, shape: &Topology, bridge: &[ServerId]) -> bool {
-        // A bridge server belongs to neither half, and reaches both.
+        // The servers outside the bridge form two halves.
         let others: Vec<ServerId> = self
             .server_ids()
             .filter(|id| !bridge.contains(id))
             .collect();
-        let is_in_first_half = |id: ServerId| {
-            let position = others.iter().position(|&other| other == id)?;
-            Some(position < others.len() / 2)
-        };
+        let first_half = &others[..others.len() / 2];
 
         // In a ring, each server reaches enough neighbors on each side to form a majority with
         // them.
@@ -86,26 +95,30 @@ impl Network {
         self.rewire(|from, to| {
             let distance = from.0.abs_diff(to.0);
             let is_connected = match shape {
-                Topology::Bridge(_) => match (is_in_first_half(from), is_in_first_half(to)) {
-                    (Some(sender), Some(receiver)) => sender == receiver,
-                    _ => true,
-                },
+                Topology::Bridge(_) => {
+                    bridge.contains(&from)
+                        || bridge.contains(&to)
+                        || first_half.contains(&from) == first_half.contains(&to)
+                }
                 Topology::Ring => distance.min(count - distance) <= reach,
                 Topology::Chain => distance <= 1,
             };
-            Some(!is_connected)
+            if is_connected {
+                Rewiring::Connect
+            } else {
+                Rewiring::Cut
+            }
         })
     }
 
-    /// Cuts or restores each link between servers for which `should_cut` has an answer, and stops
-    /// its flapping. Returns whether any link changed.
-    fn rewire(&mut self, should_cut: impl Fn(ServerId, ServerId) -> Option<bool>) -> bool {
+    fn rewire(&mut self, plan: impl Fn(ServerId, ServerId) -> Rewiring) -> bool {
         let mut changed = false;
         for from in self.server_ids() {
             for to in self.server_ids().filter(|&to| to != from) {
-                if let Some(cut) = should_cut(from, to) {
+                let rewiring = plan(from, to);
+                if rewiring != Rewiring::Keep {
                     let link = self.link_mut(Address::Server(from), Address::Server(to));
-                    changed |= link.set_cut(cut);
+                    changed |= link.set_cut(rewiring == Rewiring::Cut);
                     changed |= link.stop_flapping();
                 }
             }
@@ -113,7 +126,6 @@ impl Network {
         changed
     }
 
-    /// Clogs the links from the first of `groups` to the second. Returns whether any link changed.
     pub(crate) fn clog(&mut self, cx: &Context, groups: &[Vec<ServerId>]) -> bool {
         let mut changed = false;
         for (from, to) in address_pairs(groups) {
@@ -122,7 +134,6 @@ impl Network {
         changed
     }
 
-    /// Undoes [`Network::clog`]. Returns whether any link changed.
     pub(crate) fn unclog(&mut self, cx: &Context, groups: &[Vec<ServerId>]) -> bool {
         let mut changed = false;
         for (from, to) in address_pairs(groups) {
@@ -131,7 +142,6 @@ impl Network {
         changed
     }
 
-    /// Restores and unclogs every link. Returns whether any link changed.
     pub(crate) fn heal_links(&mut self, cx: &Context) -> bool {
         let endpoints = self.all_endpoints();
         let mut changed = false;
@@ -146,8 +156,8 @@ impl Network {
         changed
     }
 
-    /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
-    /// random message if the link is over capacity.
+    /// Holds the newly sent message in `slot` if its link is clogged, and evicts a random message,
+    /// possibly an older one, if the link is over capacity.
     pub(crate) fn apply_link_faults(&mut self, cx: &Context, link_index: usize, slot: u32) {
         if self.links[link_index].clogged {
             self.hold_on_clogged_link(cx, slot);
@@ -161,7 +171,6 @@ impl Network {
         }
     }
 
-    /// Clogs a link and holds the messages on it. Returns whether the link changed.
     fn clog_link(&mut self, cx: &Context, from: Address, to: Address) -> bool {
         if !self.link_mut(from, to).clog() {
             return false;
@@ -173,8 +182,7 @@ impl Network {
         true
     }
 
-    /// Unclogs a link and releases its held messages in the order in which they were sent. Returns
-    /// whether it was clogged.
+    /// Unclogs a link and releases its held messages in the order in which they were sent.
     fn unclog_link(&mut self, cx: &Context, from: Address, to: Address) -> bool {
         let link = self.link_mut(from, to);
         let was_clogged = link.unclog();
@@ -242,7 +250,7 @@ impl Network {
             return None;
         }
 
-        // All links share the slots, so their order depends on unrelated messages.
+        // Sort by ID, because slot numbers depend on the traffic of other links.
         candidates.sort_by_key(|&slot| self.queue.get(slot).map(|message| message.id));
         let key = self.message_rng_key(id);
         let last = candidates.len() as u64 - 1;
@@ -282,6 +290,7 @@ impl Network {
 /// Returns every pair of a sender from the first group and a different receiver from the second.
 pub(super) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)> {
     let [senders, receivers, ..] = groups else {
+        // Without both ends, the groups describe no link.
         return Vec::new();
     };
     senders

@@ -16,7 +16,7 @@ impl Network {
         self.buffered.contains(&slot)
     }
 
-    /// Removes a message at once, and records its payload in the current event.
+    /// Removes a message within the current event. The loss gets no event of its own.
     pub(crate) fn drop_message(&mut self, cx: &mut Context, slot: u32) -> bool {
         self.buffered.retain(|&other| other != slot);
         let Some((_, packet)) = self.take_message(cx, slot) else {
@@ -76,7 +76,6 @@ impl Network {
         true
     }
 
-    /// Holds a message, unless it is already held or has reached a paused server.
     pub(crate) fn hold_message(&mut self, cx: &Context, slot: u32) -> bool {
         let is_buffered = self.is_buffered(slot);
         let Some(message) = self.queue.get_mut(slot) else {
@@ -117,7 +116,6 @@ impl Network {
         true
     }
 
-    /// Delays a message by `us` microseconds, unless it has already reached a paused server.
     pub(crate) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
         if self.is_buffered(slot) {
             return false;

@@ -114,7 +114,8 @@ impl Network {
         self.clients += 1;
     }
 
-    /// Inserts a row and a column at position `new` of the matrix of links.
+    /// Inserts a row and a column at position `new` of the matrix of links. The caller increments
+    /// `servers` or `clients` afterward, because the old counts describe the existing matrix.
     fn insert_links(&mut self, cx: &Context, new: usize) {
         let count = self.servers + self.clients + 1;
         let to_server = Link::new(self.common_link_settings().unwrap_or(cx.settings.link));
@@ -127,6 +128,7 @@ impl Network {
             if from != new && to != new {
                 existing.next()
             } else if from.max(to) > self.servers {
+                // One end is a client. A new server is at position `self.servers` itself.
                 Some(to_client.clone())
             } else {
                 Some(to_server.clone())
@@ -186,7 +188,6 @@ impl Network {
         }
     }
 
-    /// Packs the two ends of a link into one word of an RNG key.
     #[inline]
     fn link_rng_key(&self, from: Address, to: Address) -> u64 {
         (self.endpoint_index(from) as u64) << 32 | self.endpoint_index(to) as u64

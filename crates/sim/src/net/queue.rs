@@ -18,6 +18,7 @@ use crate::message::{Address, InFlightMessage, MESSAGE_KINDS, MessageId};
 #[derive(Clone, Copy, Debug)]
 struct HeapEntry {
     time: Time,
+    /// The message's [`ordering_key`].
     key: u64,
     /// The unique ticket in the high bits and the slot in the low `SLOT_BITS` bits.
     ticket_and_slot: u64,
@@ -30,10 +31,7 @@ const SLOT_BITS: u32 = 28;
 impl HeapEntry {
     #[inline]
     fn new(slot: u32, message: &InFlightMessage) -> HeapEntry {
-        debug_assert!(
-            slot >> SLOT_BITS == 0,
-            "more messages than there are places"
-        );
+        debug_assert!(slot >> SLOT_BITS == 0, "more messages than there are slots");
         HeapEntry {
             time: message.ends_at,
             key: ordering_key(message.id),
@@ -178,6 +176,7 @@ impl MessageQueue {
         self.slots.get(slot as usize)?.as_ref()
     }
 
+    /// Returns a message for editing. A new `ends_at` takes effect at the next `reschedule`.
     pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut InFlightMessage> {
         self.slots.get_mut(slot as usize)?.as_mut()
     }
@@ -195,7 +194,6 @@ impl MessageQueue {
         self.slots.iter().flatten()
     }
 
-    /// Returns the occupied slots.
     pub(crate) fn slots(&self) -> Vec<u32> {
         self.slots
             .iter()
@@ -210,7 +208,6 @@ impl MessageQueue {
         self.heap.push(Reverse(HeapEntry::new(slot, message)));
     }
 
-    /// Returns whether `entry` still has the ticket of the message in its slot.
     #[inline]
     fn is_current(&self, entry: &HeapEntry) -> bool {
         self.slots[entry.slot() as usize]

@@ -20,7 +20,8 @@ pub(crate) enum Isolation {
 }
 
 impl Network {
-    /// Removes all faults from a link, and bounds its latency.
+    /// Removes all faults from a link, and bounds its latency. Messages that a clog was holding
+    /// stay held until [`Network::expedite_messages`].
     pub(crate) fn make_link_reliable(&mut self, from: Address, to: Address, max_latency_us: u64) {
         let link = self.link_mut(from, to);
         link.restore();
@@ -89,7 +90,8 @@ impl Network {
                 if is_cut && message.outcome == DeliveryOutcome::Arrives && !is_buffered {
                     message.outcome = DeliveryOutcome::Cut;
                 }
-                if message.held_at.take().is_some() {
+                if message.held_at.is_some() {
+                    message.held_at = None;
                     message.ends_at = cx.now.max(message.ends_at);
                 }
                 message.clogged = false;

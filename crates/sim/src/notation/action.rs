@@ -141,9 +141,12 @@ impl Display for Action {
 impl Action {
     /// Returns the keyword that starts this action in scenario syntax.
     pub fn verb(&self) -> &'static str {
+        // The verb can depend on the arguments, as with `isolate` and `partition`. Taking it from
+        // the printed form keeps those rules in one place.
         let text = self.to_string();
         let first = text.split(' ').next();
         let known = VERBS.iter().find(|verb| first == Some(**verb));
+        debug_assert!(known.is_some(), "`VERBS` lacks the first word of `{text}`");
         known.copied().unwrap_or_default()
     }
 }
@@ -176,7 +179,6 @@ fn write_in_flight(f: &mut Formatter<'_>, policy: InFlightPolicy) -> fmt::Result
     }
 }
 
-/// Writes `word` and the selector, if there is one.
 fn write_target(f: &mut Formatter<'_>, word: &str, target: Option<&Selector>) -> fmt::Result {
     target.map_or(Ok(()), |target| write!(f, "{word}{target}"))
 }
@@ -217,6 +219,7 @@ impl Display for MessageId {
     }
 }
 
+/// An address in scenario syntax. Unlike in its own `Display`, a server is a bare number.
 struct DisplayAddress(Address);
 
 impl Display for DisplayAddress {
@@ -239,6 +242,7 @@ impl Display for Selector {
                 let words: Vec<String> = all.iter().map(ToString::to_string).collect();
                 f.write_str(&words.join(" "))
             }
+            // The other selectors have no arguments, and are listed in `SELECTORS`.
             word => f.write_str(keyword_for(&SELECTORS, word)),
         }
     }

@@ -76,7 +76,7 @@ impl Display for DiskFault {
 impl Display for ClockFault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            // Converting parts per thousand to parts per million is exact.
+            // `Percent` takes parts per million.
             ClockFault::Rate(permille) => write!(f, "rate {}", Percent(permille * 1_000)),
             ClockFault::Ahead(us) => write!(f, "ahead {}", DisplayMicros(*us)),
             ClockFault::Back(us) => write!(f, "back {}", DisplayMicros(*us)),

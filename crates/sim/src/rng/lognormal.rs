@@ -107,8 +107,11 @@ fn normal(bits: u64) -> (u64, bool) {
 
 /// Returns the fixed-point base-2 logarithm of `number`, which must be between 1 and 2^40.
 fn log2(number: u64) -> u64 {
+    const MAX_BITS: u32 = 40;
+
+    // Move the leading one to bit `MANTISSA_BITS`. Two shifts avoid a negative one.
     let whole = number.ilog2();
-    let mut mantissa = (number << (40 - whole)) >> (40 - MANTISSA_BITS);
+    let mut mantissa = (number << (MAX_BITS - whole)) >> (MAX_BITS - MANTISSA_BITS);
 
     // The mantissa is between 1 and 2. Squaring it doubles its logarithm, whose next bit is
     // therefore set if the square reaches 2.
@@ -126,6 +129,8 @@ fn log2(number: u64) -> u64 {
 /// Returns 2 raised to the fixed-point `power`, capped at one hour in microseconds.
 fn exp2(power: u64) -> u64 {
     const HOUR_US: u64 = 3_600_000_000;
+
+    // 2^32 already exceeds the cap, and a larger shift could overflow.
     let whole = (power >> FRACTION_BITS).min(32);
 
     // Each bit of the fraction that is set contributes one of the `ROOTS` as a factor.
@@ -147,6 +152,7 @@ mod tests {
     #[test]
     fn exp2_inverts_log2() {
         for number in [1, 2, 3, 10, 999, 1_000, 65_537, 12_345_678, 3_600_000_000] {
+            // Rounding may cost 0.01%, plus one.
             let back = exp2(log2(number));
             assert!(
                 back.abs_diff(number) <= number / 10_000 + 1,
@@ -168,18 +174,17 @@ mod tests {
         let above = samples.iter().filter(|&&us| us > 16_000).count();
         let below_median = samples.iter().filter(|&&us| us < 8_000).count();
 
-        // 15.87% of the samples are expected in each tail.
+        // Each tail should hold 15.87% of the samples, about 9,520.
         assert!((9_000..10_050).contains(&below), "{below}");
         assert!((9_000..10_050).contains(&above), "{above}");
         assert!(
             (29_300..30_700).contains(&below_median),
             "the median is 8 ms: {below_median}"
         );
+
+        // Each standard deviation doubles the median, and `QUANTILES` ends at four: 128 ms.
         assert!(samples.iter().max() > Some(&60_000), "there is a tail");
-        assert!(
-            samples.iter().max() <= Some(&128_100),
-            "and it ends at four"
-        );
+        assert!(samples.iter().max() <= Some(&128_100), "the tail is capped");
     }
 
     #[test]

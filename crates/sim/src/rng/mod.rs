@@ -39,9 +39,9 @@ pub enum Purpose {
     ClientChoice = 7,
     /// Extra random delay on top of a link's latency.
     Jitter = 30,
-    /// Choice of the messages that arrive much later than the others.
+    /// Choice of the stragglers, the messages that arrive much later than the others.
     Straggler = 31,
-    /// Latency of such a message.
+    /// Extra latency of a straggler.
     StragglerLatency = 32,
     /// Corruption of a message.
     Corruption = 33,
@@ -66,10 +66,14 @@ pub struct KeyedRng(pub u64);
 /// Denominator for probabilities, which are given in parts per million.
 pub const MILLION: u32 = 1_000_000;
 
+/// The first 64 fractional bits of π. Mixed into the seed, so that small seeds do not start the
+/// hash from a state that is mostly zeros.
+const SEED_SALT: u64 = 0x243F_6A88_85A3_08D3;
+
 impl KeyedRng {
     /// Returns 64 random bits for `purpose` and `key`.
     pub fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
-        let start = mix(self.0 ^ 0x243F_6A88_85A3_08D3, purpose as u64);
+        let start = mix(self.0 ^ SEED_SALT, purpose as u64);
         avalanche(key.iter().fold(start, |bits, &part| mix(bits, part)))
     }
 
@@ -141,6 +145,7 @@ mod tests {
         let hits = (0..100_000)
             .filter(|&n| rng.chance(Purpose::Loss, [n, 0, 0, 0], 20_000))
             .count();
+        // 2% of the draws is 2,000, give or take a tenth.
         assert!((1_800..2_200).contains(&hits), "{hits}");
         assert!(!rng.chance(Purpose::Loss, [1, 0, 0, 0], 0));
         assert!((0..1000).all(|n| rng.chance(Purpose::Loss, [n, 0, 0, 0], MILLION)));
@@ -153,6 +158,8 @@ mod tests {
             let value = KeyedRng(3).between(Purpose::Latency, [n, 0, 0, 0], 10, 15);
             seen[value as usize - 10] += 1;
         }
+
+        // Each of the six values should occur about 1,000 times.
         assert!(seen.iter().all(|&n| (850..1_150).contains(&n)), "{seen:?}");
     }
 }

@@ -66,7 +66,6 @@ pub struct LinkChange {
 }
 
 impl LinkSettings {
-    /// Overwrites the settings for which `change` has a value.
     pub(crate) fn change(&mut self, change: LinkChange) {
         self.latency = change.latency.unwrap_or(self.latency);
         self.loss_ppm = change.loss_ppm.unwrap_or(self.loss_ppm);
@@ -90,8 +89,6 @@ impl LinkSettings {
         }
     }
 
-    /// Returns whether the latency is uniform, and there are no faults or limits other than loss
-    /// and duplication.
     pub(crate) fn allows_fast_path(&self) -> bool {
         self.latency.shape == DistributionShape::Uniform
             && self.corrupt_ppm == 0

@@ -206,7 +206,6 @@ impl ResourceLimit {
 }
 
 impl Options {
-    /// Adds an override for `server`, replacing any earlier one of the same setting.
     fn set_override(&mut self, server: ServerId, custom: ServerOverride) {
         self.overrides
             .retain(|&(id, earlier)| id != server || !custom.replaces(earlier));
@@ -391,7 +390,6 @@ impl ClusterSettings {
         self.effective_settings(id).1
     }
 
-    /// Combines the cluster-wide settings, the limits and the overrides of server `id`.
     fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
         let options = &self.options;
         let defaults = Config::new(id);

@@ -82,9 +82,9 @@ impl Rule {
 pub struct Rules {
     /// Disabled core rules.
     pub(crate) core: CoreRules,
-    /// Disabled host rules, one bit each. `ever_disabled` keeps a rule's bit after it is
-    /// re-enabled.
+    /// Disabled host rules. Bit `i` stands for `HOST_RULES[i]`.
     disabled: u8,
+    /// Like `disabled`, but a rule keeps its bit after it is re-enabled.
     ever_disabled: u8,
 }
 
@@ -118,7 +118,6 @@ impl Rules {
         }
     }
 
-    /// Returns whether `rule` has always been enabled.
     fn always_enabled(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.ever_contained(rule),
@@ -146,7 +145,7 @@ impl Rules {
     }
 }
 
-/// Returns the bit that represents a host rule.
+/// Returns the bit of a host rule. A core rule has none, because `CoreRules` tracks it.
 fn bit(rule: Rule) -> u8 {
     HOST_RULES
         .iter()
@@ -171,6 +170,8 @@ mod tests {
             assert_eq!(rules.ever_disabled(), [rule]);
             assert!(!rules.never_disabled());
         }
+
+        // Guards against a list that has lost rules. New ones need no change here.
         assert!(all.len() >= 33, "{} rules", all.len());
         assert!(all.is_sorted_by_key(|rule| rule.group()));
     }

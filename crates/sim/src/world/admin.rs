@@ -53,10 +53,15 @@ impl World {
 
         let before = self.hosts[host_index(by)].node.configuration().all();
         match self.run_operator_request(by, NodeInput::ChangeMembership(change), observer) {
+            Ok(()) => {}
             // Removing a joining server that is not a member yet only calls off its addition.
-            Err(SkipReason::Refused(AdminRefusal::Change(ChangeRefusal::NoEffect)))
-                if self.operator.cancel(|id| Some(id) == removed) => {}
-            result => result?,
+            Err(reason @ SkipReason::Refused(AdminRefusal::Change(ChangeRefusal::NoEffect))) => {
+                let was_joining = self.operator.cancel(|id| Some(id) == removed);
+                if !was_joining {
+                    return Err(reason);
+                }
+            }
+            Err(reason) => return Err(reason),
         }
 
         // If this change removed a joining server, the operator must not add it again.
@@ -177,7 +182,6 @@ impl World {
         }
     }
 
-    /// Returns the first of `servers` that is up and not paused.
     fn first_running(&self, servers: &[ServerId]) -> Result<ServerId, SkipReason> {
         let is_running = |&id: &ServerId| self.hosts[host_index(id)].is_running();
         servers

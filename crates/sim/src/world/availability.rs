@@ -72,6 +72,7 @@ impl<'a> QuorumAnalysis<'a> {
         let authority = self.authority();
         let index = authority.node().configuration_index();
 
+        // A removed server may still campaign until the configuration without it is committed.
         let is_leaving = |host: &Host| {
             index > authority.committed()
                 && host.is_up()
@@ -175,6 +176,8 @@ impl<'a> QuorumAnalysis<'a> {
             let loses_all = link.settings.loss_ppm.max(link.settings.corrupt_ppm) >= MILLION;
             link.cut || link.clogged || never_up || loses_all
         };
+
+        // A server has no link to itself, and needs none.
         self.world.link(from, to).is_none_or(|link| !blocked(link))
     }
 }

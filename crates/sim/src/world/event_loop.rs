@@ -28,7 +28,8 @@ impl World {
     /// Processes the next event and returns it. Returns `None` if the run was aborted or no event
     /// is pending.
     pub fn step(&mut self, observer: &mut dyn Observer) -> Option<&Event> {
-        self.step_before(None, observer).then_some(&self.cx.event)
+        let has_stepped = self.step_before(None, observer);
+        has_stepped.then_some(&self.cx.event)
     }
 
     /// Processes the next event and returns it, unless it is due after `deadline`.
@@ -52,12 +53,13 @@ impl World {
             self.set_now(due);
 
             // Buffering a message is not an event.
-            if let NextEvent::Message(slot) = next
-                && self
+            if let NextEvent::Message(slot) = next {
+                let was_postponed = self
                     .network
-                    .postpone_delivery(&self.cx, &mut self.hosts, slot)
-            {
-                continue;
+                    .postpone_delivery(&self.cx, &mut self.hosts, slot);
+                if was_postponed {
+                    continue;
+                }
             }
 
             self.begin_event(observer);
@@ -242,6 +244,8 @@ impl World {
     }
 
     /// Resets the current event. It is reused, so that its vectors keep their capacity.
+    ///
+    /// Its `kind` remains that of the previous event until the handler of the new one sets it.
     #[inline]
     fn begin_event(&mut self, observer: &mut dyn Observer) {
         let event = &mut self.cx.event;
@@ -256,8 +260,6 @@ impl World {
         observer.on_event_started(self.cx.events, self.cx.now);
     }
 
-    /// Hashes and reports the current event, and then lets the operator, the clients' routing and
-    /// the key rotation react to it.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn end_event(&mut self, observer: &mut dyn Observer) {
         self.cx.events += 1;
@@ -272,7 +274,7 @@ impl World {
         }
 
         observer.on_event_finished(&self.cx.event, self.cx.abort_reason.as_ref());
-        self.end_recording_if_over();
+        self.update_external_cluster();
 
         if !self.operator.is_idle() {
             self.plan_operator_step();
@@ -283,6 +285,8 @@ impl World {
         self.network.rotate_keys_on_membership_change(&self.cx);
     }
 
+    /// Lets the clients react to any change of leader or partition. Clears `needs_routing` once no
+    /// client needs that anymore.
     #[cold]
     fn plan_routed_attempts(&mut self) {
         let sides = self.network.sides();
@@ -296,9 +300,10 @@ impl World {
         }
     }
 
-    /// Ends the run if it plays a recording that has no more events.
+    /// Passes the event count on to the external cluster, if any, and ends the run if that cluster
+    /// plays a recording that has no more events.
     #[inline]
-    pub(super) fn end_recording_if_over(&mut self) {
+    pub(super) fn update_external_cluster(&mut self) {
         let Some(cluster) = &mut self.external else {
             return;
         };

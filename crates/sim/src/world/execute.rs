@@ -22,7 +22,13 @@ use crate::observer::Observer;
 use crate::settings::MemberSettings;
 use crate::world::World;
 
-/// The servers that an action's selectors resolved to, one group per selector.
+/// The servers that an action's selectors resolved to, one group per selector:
+///
+/// - An action on servers or a client request: its target, unless that is left to the default.
+/// - An action on links: the senders, the receivers, and any new receivers of a redirected message.
+/// - A transfer or membership change: its target, and the recipients of the request. A change
+///   without a single target has an empty first group.
+/// - A partition: its sides.
 type Groups = Vec<Vec<ServerId>>;
 
 #[expect(
@@ -101,6 +107,7 @@ impl World {
             Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
+            // The other actions have no defaults or special rules for their selectors.
             _ => action
                 .selectors()
                 .into_iter()
@@ -149,7 +156,8 @@ impl World {
             return false;
         }
 
-        // Client 1 stays free for the other side of a partition.
+        // The load must not take ID 1. That is kept for a manual client, through which the user
+        // reaches the other side of a partition.
         if self.clients.len() == 1 {
             self.add_client(manual_client);
         }
@@ -174,7 +182,6 @@ impl World {
         true
     }
 
-    /// Resolves a fault's selectors to server IDs.
     fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, SkipReason> {
         match fault {
             Fault::Clog { from, to }
@@ -240,7 +247,6 @@ impl World {
         }
     }
 
-    /// Checks that every voter and learner in `members` has a host.
     fn check_hosts_exist(&self, members: &MemberSettings) -> Result<(), SkipReason> {
         for &id in members.voters.iter().chain(&members.learners) {
             if self.host(id).is_none() {
@@ -284,7 +290,6 @@ impl World {
         Ok(resolved.collect())
     }
 
-    /// Applies `action` to the `groups` of servers that its selectors resolved to.
     fn execute_action(
         &mut self,
         action: &Action,
@@ -310,7 +315,11 @@ impl World {
             Action::Restore { .. } => self.network.for_each_link(groups, Link::restore),
             Action::SetLink { change, .. } => self.network.change_links(groups, *change),
             Action::Partition(_, in_flight) => self.partition(groups, *in_flight),
-            Action::Heal => self.network.heal_links(&self.cx) | self.network.remove_taps(),
+            Action::Heal => {
+                let has_healed = self.network.heal_links(&self.cx);
+                let had_taps = self.network.remove_taps();
+                has_healed || had_taps
+            }
             Action::Settle | Action::SettleAll => {
                 self.start_recovery_phase(first, *action == Action::SettleAll, observer);
                 true
@@ -362,6 +371,7 @@ impl World {
                 value,
                 to,
             } => {
+                // An existing manual client skips the check, because here it need not be idle.
                 let exists = (client.0 as usize) < self.clients.len();
                 if !exists || !self.is_manual_client(*client) {
                     self.prepare_manual_client(*client)?;
@@ -380,9 +390,11 @@ impl World {
             Action::StopRetrying => self.client_driver(ClientId::USER, observer).stop_retrying(),
             Action::Load(is_on) => self.switch_load(*is_on, observer),
             &Action::Abandon(client) => {
-                self.is_manual_client(client)
-                    && (client.0 as usize) < self.clients.len()
-                    && self.client_driver(client, observer).abandon_user_request()
+                let exists = (client.0 as usize) < self.clients.len();
+                if !exists || !self.is_manual_client(client) {
+                    return Err(SkipReason::NothingToDo);
+                }
+                self.client_driver(client, observer).abandon_user_request()
             }
 
             Action::Transfer { .. } => return self.transfer(groups, observer),
@@ -402,28 +414,24 @@ impl World {
         require_change(changed)
     }
 
-    /// Cuts the links from the first of `groups` to the second. Returns whether that changed a link
-    /// or dropped a message.
     fn cut(&mut self, groups: &Groups, in_flight: InFlightPolicy) -> bool {
-        let changed = self
+        let mut changed = self
             .network
             .for_each_link(groups, |link| link.set_cut(true));
-
-        let is_cut = |from, to| groups[0].contains(&from) && groups[1].contains(&to);
-        let dropped =
-            in_flight == InFlightPolicy::Drop && self.network.drop_in_flight(&self.cx, is_cut);
-        changed || dropped
+        if in_flight == InFlightPolicy::Drop {
+            let is_cut = |from, to| groups[0].contains(&from) && groups[1].contains(&to);
+            changed |= self.network.drop_in_flight(&self.cx, is_cut);
+        }
+        changed
     }
 
-    /// Partitions the network into `groups`. Returns whether that changed a link or dropped a
-    /// message.
     fn partition(&mut self, groups: &Groups, in_flight: InFlightPolicy) -> bool {
-        let changed = self.network.partition(groups);
-
-        let is_cut = |from, to| are_separated(groups, from, to);
-        let dropped =
-            in_flight == InFlightPolicy::Drop && self.network.drop_in_flight(&self.cx, is_cut);
-        changed || dropped
+        let mut changed = self.network.partition(groups);
+        if in_flight == InFlightPolicy::Drop {
+            let is_cut = |from, to| are_separated(groups, from, to);
+            changed |= self.network.drop_in_flight(&self.cx, is_cut);
+        }
+        changed
     }
 
     fn restart(
@@ -431,7 +439,8 @@ impl World {
         servers: &[ServerId],
         observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
-        if self.for_each_host(servers, observer, |host| host.restart()) {
+        let has_restarted = self.for_each_host(servers, observer, |host| host.restart());
+        if has_restarted {
             return Ok(());
         }
 
@@ -489,7 +498,8 @@ impl World {
         groups: &Groups,
         observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
-        // A network without an attacker can also delay messages, and reading them changes nothing.
+        // These three are not reported: an ordinary network can also delay messages, and
+        // eavesdropping changes nothing.
         if !matches!(
             attack,
             Attack::Tap { .. } | Attack::Hold(_) | Attack::Release(_)
@@ -505,7 +515,6 @@ impl World {
         }
     }
 
-    /// Calls `act` on each of `servers`. Returns whether any call reported a change.
     fn for_each_host(
         &mut self,
         servers: &[ServerId],
@@ -588,6 +597,7 @@ fn election_blocker(host: &Host) -> FailedPrecondition {
     } else if host.node().is_leader() {
         FailedPrecondition::IsLeader(host.id())
     } else if host.node().may_campaign() {
+        // With the other reasons ruled out, the leader's lease is the one that remains.
         FailedPrecondition::LeaseActive(host.id())
     } else {
         FailedPrecondition::MayNotLead(host.id())

@@ -48,13 +48,11 @@ impl Operator {
         self.joins.is_empty() && self.promoted.is_empty()
     }
 
-    /// Returns the time of the next request.
     #[inline]
     pub(super) fn next_time(&self) -> Option<Time> {
         self.next.as_ref().map(|(time, _)| *time)
     }
 
-    /// Returns the next request.
     pub(super) fn next_action(&self) -> Option<Action> {
         let (_, change) = self.next.clone()?;
         Some(Action::Change { change, by: None })
@@ -176,36 +174,36 @@ impl World {
     /// Plans the operator's next request after an event. The operator reacts within one heartbeat
     /// interval.
     pub(super) fn plan_operator_step(&mut self) {
-        let Operator {
-            mut joins, next, ..
-        } = std::mem::take(&mut self.operator);
-        let promoted = joins
-            .extract_if(.., |server| self.is_committed_voter(*server))
+        let promoted: Vec<ServerId> = self
+            .joining_servers()
+            .filter(|&server| self.is_committed_voter(server))
             .collect();
+        self.operator.joins.retain(|id| !promoted.contains(id));
+        self.operator.promoted = promoted;
+
+        let Some(change) = self.next_operator_change() else {
+            self.operator.next = None;
+            return;
+        };
 
         // A request that is already planned keeps its time, or every event would postpone it.
-        let next = self.next_operator_change(&joins).map(|change| match next {
-            Some((due, planned)) if planned == change => (due, change),
-            _ => (self.cx.now.after_us(self.cx.settings.heartbeat_us), change),
-        });
-
-        self.operator = Operator {
-            joins,
-            promoted,
-            next,
-        };
+        let is_planned = matches!(&self.operator.next, Some((_, planned)) if *planned == change);
+        if !is_planned {
+            let due = self.cx.now.after_us(self.cx.settings.heartbeat_us);
+            self.operator.next = Some((due, change));
+        }
     }
 
-    /// Returns the change for the first of `joins` that needs one, if the leader could commit it.
-    fn next_operator_change(&self, joins: &[ServerId]) -> Option<MemberChange> {
+    /// Returns the change for the oldest joining server that needs one, if the leader could commit
+    /// it.
+    fn next_operator_change(&self) -> Option<MemberChange> {
         let leader = self.leader_host()?;
         let analysis = QuorumAnalysis::new(self);
         if !leader.node.accepts_membership_change() || !analysis.can_commit(leader) {
             return None;
         }
-        joins
-            .iter()
-            .find_map(|&server| next_change(server, analysis, leader))
+        self.joining_servers()
+            .find_map(|server| next_change(server, analysis, leader))
     }
 
     fn leader_host(&self) -> Option<&Host> {

@@ -83,7 +83,9 @@ pub struct World {
     healed_quorum: Option<HealedQuorum>,
     /// The servers that each [`Selector::Named`] stands for.
     names: BTreeMap<String, Vec<ServerId>>,
+    /// A cache of the hosts' and clients' wake-up times. Whatever changes one must refresh it.
     timers: Timers,
+    /// The number of events since virtual time last advanced, to detect a run that is stuck.
     events_at_this_instant: u32,
     digest: Digest,
     /// Whether delivery events include a copy of the message's payload.
@@ -117,8 +119,8 @@ impl World {
         seed: u64,
         observer: &mut dyn Observer,
     ) -> World {
-        // Another implementation is under test, so no scenario may spare it reordering. One that
-        // relies on the order of messages declares `ordered_connections`.
+        // An external implementation is always tested with reordered messages, whatever the
+        // scenario says. If it relies on their order, it must declare `ordered_connections`.
         settings.reorder |= implementation.is_some();
         let cx = Context::new(settings, seed);
 
@@ -166,7 +168,7 @@ impl World {
             observer.on_start_aborted(reason);
         }
 
-        world.end_recording_if_over();
+        world.update_external_cluster();
         world.timers.refresh_all(&world.hosts, &world.clients);
         world
     }
@@ -185,7 +187,6 @@ impl World {
         }
     }
 
-    /// Lends server `id` the parts of the world that it needs to handle an input.
     #[inline]
     fn driver<'a>(&'a mut self, id: ServerId, observer: &'a mut dyn Observer) -> Driver<'a> {
         Driver {
@@ -199,7 +200,6 @@ impl World {
         }
     }
 
-    /// Lends client `id` the parts of the world that it needs to send and receive.
     #[inline]
     fn client_driver<'a>(
         &'a mut self,
@@ -306,7 +306,8 @@ impl World {
     }
 
     /// Returns whether client `id` sends only the requests that actions submit. These are the user's
-    /// client and those that an action such as [`Action::Submit`] creates.
+    /// client and those that an action such as [`Action::Submit`] creates. An unused ID counts as
+    /// manual too.
     pub fn is_manual_client(&self, id: ClientId) -> bool {
         let client = self.clients.get(id.0 as usize);
         !client.is_some_and(Client::is_generated)
@@ -360,7 +361,8 @@ impl World {
         self.external.as_ref().map(|cluster| cluster.capabilities)
     }
 
-    /// Returns whether the servers support `action`. The core supports all actions.
+    /// Returns whether the servers support `action`. The core supports all but the faults that
+    /// pause a thread or the state machine.
     pub fn supports(&self, action: &Action) -> bool {
         match &self.external {
             // Routing relies on the roles and the pending requests of the core.
@@ -430,7 +432,7 @@ impl World {
     }
 
     /// Returns the server of each of the [tapes](World::tapes), and the outputs that took effect.
-    /// That excludes those that wait for a sync, or did so at a crash.
+    /// That excludes outputs that are waiting for a disk sync, or were when their node crashed.
     pub fn performed_outputs(&self) -> impl Iterator<Item = (u64, Vec<crate::external::Output>)> {
         self.tapes_with_held_outputs().map(|(tape, held)| {
             let results = tape.steps().into_iter().filter_map(|step| step.result.ok());

@@ -106,14 +106,15 @@ impl World {
         quorum.retain(|&id| self.campaigns(id));
 
         // After a forced reconfiguration, only a server that has the new configuration can win.
+        // Forcing locks out more servers, so their number shows whether a server has it.
         let locked_out = active
             .first()
             .map_or(0, |members| members.locked_out().len());
-        let is_known = quorum
+        let has_electable_server = quorum
             .iter()
             .filter_map(|&id| self.host(id))
             .any(|host| host.node().configuration().locked_out().count() >= locked_out);
-        is_known && is_viable_quorum(&quorum, active)
+        has_electable_server && is_viable_quorum(&quorum, active)
     }
 
     fn campaigns(&self, id: ServerId) -> bool {
@@ -132,6 +133,8 @@ impl World {
         let mut committed = Index::ZERO;
         for host in &self.hosts {
             let node = &host.node;
+            // A snapshot does not record the index at which its configuration took effect, so its
+            // last index stands in for that.
             let base = match node.snapshot() {
                 Some(snapshot) => (snapshot.last.index, Arc::clone(&snapshot.configuration)),
                 None => (
@@ -164,8 +167,8 @@ impl World {
 
         discard_superseded(&mut all);
 
-        // A snapshot records the configuration at its last index, but not the index at which that
-        // configuration took effect.
+        // The configuration at `committed` may have been superseded, so start at the latest one
+        // that remains at or before that index.
         let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
         all.range(last_committed.unwrap_or_default()..)
             .flat_map(|(_, configurations)| configurations)
@@ -215,7 +218,6 @@ impl World {
         (shortest_timeout_us / TIMEOUT_TO_LATENCY_RATIO / divisor).max(1)
     }
 
-    /// Removes the faults of a server's disk, process and clock.
     fn heal_server(&mut self, id: ServerId, max_latency_us: u64, observer: &mut dyn Observer) {
         // The disk comes first, because a server cannot restart from a corrupt one.
         self.hosts[host_index(id)].disk.heal();
@@ -236,7 +238,6 @@ impl World {
         host.disk.cap_latency(self.cx.now, max_latency_us);
     }
 
-    /// Makes the links within `quorum`, and those between it and the clients, reliable.
     fn heal_quorum_links(&mut self, quorum: &[ServerId], max_latency_us: u64) {
         let network = &mut self.network;
         for &id in quorum {
@@ -251,7 +252,6 @@ impl World {
         }
     }
 
-    /// Partitions every other server from `quorum`, in one direction or both.
     fn isolate_unhealed(&mut self, quorum: &[ServerId], max_latency_us: u64) {
         let unhealed: Vec<ServerId> = self
             .hosts
@@ -277,27 +277,33 @@ impl World {
     /// raising its term, and `CheckQuorum`, which makes it step down. Only the core is known to
     /// implement both in that way.
     fn choose_isolation(&self, id: ServerId) -> Isolation {
+        // Total isolation has a probability of 1/4, and so has send-only where it is harmless.
+        // Receive-only gets the rest.
+        const QUARTERS: u64 = 4;
+        const SEND_ONLY_QUARTER: u64 = 0;
+        const TOTAL_QUARTER: u64 = 1;
+
         let node = &self.hosts[host_index(id)].node;
         let is_harmless =
             node.config().pre_vote && node.config().check_quorum && !node.is_external();
 
         let key = self.choice_key(id, Choice::Isolation);
-        match self.cx.rng.between(Purpose::Recovery, key, 0, 3) {
-            0 if is_harmless => Isolation::SendOnly,
-            1 => Isolation::Total,
+        let last_quarter = QUARTERS - 1;
+        match self.cx.rng.between(Purpose::Recovery, key, 0, last_quarter) {
+            SEND_ONLY_QUARTER if is_harmless => Isolation::SendOnly,
+            TOTAL_QUARTER => Isolation::Total,
             _ => Isolation::ReceiveOnly,
         }
     }
 
-    /// Returns the RNG key for a choice about server `id` in the current event.
     fn choice_key(&self, id: ServerId, choice: Choice) -> [u64; 4] {
         [id.0, self.cx.events, choice as u64, 0]
     }
 }
 
-/// Removes the configurations that a forced reconfiguration has superseded.
 fn discard_superseded(all: &mut ConfigurationsByIndex) {
-    // Every forced reconfiguration adds to the locked-out servers, and later changes keep them.
+    // A forced reconfiguration locks out the servers that it drops, and later changes keep them
+    // locked out. A configuration with fewer locked-out servers therefore predates it.
     let locked_out = |config: &Arc<Configuration>| {
         config
             .members()

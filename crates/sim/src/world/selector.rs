@@ -49,9 +49,10 @@ fn leader_of(hosts: &[Host]) -> Option<ServerId> {
         .map(|host| host.id)
 }
 
-/// Returns the servers that `selector` matches. Named selectors match nothing.
+/// Returns the servers that `selector` matches. [`World::resolve`] looks up names itself, so
+/// they match nothing here.
 fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
-    let ids = |filter: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
+    let take = |limit: usize, filter: &dyn Fn(&Host) -> bool| -> Vec<ServerId> {
         hosts
             .iter()
             .filter(|host| filter(host))
@@ -59,6 +60,8 @@ fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
             .take(limit)
             .collect()
     };
+    let first = |filter: &dyn Fn(&Host) -> bool| take(1, filter);
+    let all = |filter: &dyn Fn(&Host) -> bool| take(hosts.len(), filter);
     let is_follower = |host: &Host| host.up && !host.is_leader();
     let is_candidate = |host: &Host| {
         let role = host.node.role();
@@ -66,15 +69,15 @@ fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     };
 
     match selector {
-        Selector::Server(id) => ids(&|host| host.id == *id, 1),
+        Selector::Server(id) => first(&|host| host.id == *id),
         Selector::Leader => leader_of(hosts).into_iter().collect(),
-        Selector::Follower => ids(&is_follower, 1),
-        Selector::Followers => ids(&is_follower, hosts.len()),
-        Selector::Down => ids(&|host| !host.up, hosts.len()),
-        Selector::All => ids(&|_| true, hosts.len()),
-        Selector::Up => ids(&|host| host.up, hosts.len()),
-        Selector::Paused => ids(&|host| host.paused, hosts.len()),
-        Selector::Candidates => ids(&is_candidate, hosts.len()),
+        Selector::Follower => first(&is_follower),
+        Selector::Followers => all(&is_follower),
+        Selector::Down => all(&|host| !host.up),
+        Selector::All => all(&|_| true),
+        Selector::Up => all(&|host| host.up),
+        Selector::Paused => all(&|host| host.paused),
+        Selector::Candidates => all(&is_candidate),
         Selector::Voters => members(hosts, &|members| members.voters()),
         Selector::Learners => members(hosts, &|members| members.learners()),
         Selector::Majority => split_majority(hosts).0,
@@ -82,9 +85,9 @@ fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
         // Both use a minimum, so the lowest ID wins a tie.
         Selector::Newest => min_server_by_key(hosts, |host| Reverse(host.node.log().last())),
         Selector::Oldest => min_server_by_key(hosts, |host| host.node.log().last()),
-        Selector::With(index) => ids(&|host| has_entry(host, *index), hosts.len()),
-        Selector::Without(index) => ids(&|host| !has_entry(host, *index), hosts.len()),
-        Selector::Several(all) => union_of(all, |selector| matching_servers(hosts, selector)),
+        Selector::With(index) => all(&|host| has_entry(host, *index)),
+        Selector::Without(index) => all(&|host| !has_entry(host, *index)),
+        Selector::Several(parts) => union_of(parts, |selector| matching_servers(hosts, selector)),
         Selector::Rest | Selector::Named(_) => Vec::new(),
     }
 }

@@ -46,7 +46,7 @@ enum Rank {
     Write {
         host: usize,
     },
-    /// Any other timer of a host.
+    /// A host's deadline, its next poll, or its state machine's work.
     Timer {
         host: usize,
     },
@@ -59,7 +59,6 @@ enum Rank {
     },
 }
 
-/// An event whose position in the forecast is still to be determined.
 struct PendingEvent {
     /// The scheduled time, which may be overdue, or `None` if the event is blocked.
     time: Option<Time>,

@@ -27,7 +27,6 @@ pub(super) struct Timers {
 }
 
 impl Timers {
-    /// Recomputes all timers.
     pub(crate) fn refresh_all(&mut self, hosts: &[Host], clients: &[Client]) {
         self.hosts.clear();
         self.hosts.extend(hosts.iter().map(host_key));
@@ -53,7 +52,7 @@ impl Timers {
     #[inline]
     pub(super) fn first_host(&self) -> Option<(Time, TimerKind, usize)> {
         let (key, index) = self.first_host?;
-        let kind = if key % 2 == 0 {
+        let kind = if key % 2 == TimerKind::Write as u64 {
             TimerKind::Write
         } else {
             TimerKind::Deadline
@@ -91,6 +90,7 @@ fn update_min(lowest: Option<(u64, usize)>, keys: &[u64], index: usize) -> Optio
     }
 }
 
+/// Packs a host's next timer as `2 * time + kind`, which [`Timers::first_host`] unpacks.
 fn host_key(host: &Host) -> u64 {
     match host.next_timer() {
         Some((time, kind)) => time.0.saturating_mul(2).saturating_add(kind as u64),

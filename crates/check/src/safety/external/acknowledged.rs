@@ -23,12 +23,12 @@ pub(crate) struct AcknowledgedCommands {
     unapplied: Vec<Success>,
 }
 
-/// A server's report that a command has succeeded.
 #[derive(Clone, Copy, Debug)]
 struct Success {
     server: ServerId,
     command: u64,
-    /// The highest number of a request at that time.
+    /// The highest request number at the time of the report. A command with a higher number was
+    /// proposed after the report, and so must be applied after `command`.
     requests: u64,
 }
 
@@ -53,7 +53,8 @@ impl AcknowledgedCommands {
         !self.unapplied.is_empty()
     }
 
-    /// Records that `command` is applied, and returns the oldest success that it has overtaken.
+    /// Records that `command` is applied. The unapplied successes that were reported before it was
+    /// proposed are now lost: forgets them, and returns the oldest.
     fn apply(&mut self, command: u64) -> Option<Success> {
         let offset = command as usize;
         if self.is_applied.len() <= offset {
@@ -64,6 +65,7 @@ impl AcknowledgedCommands {
         let oldest = *self.unapplied.first()?;
         self.unapplied
             .retain(|success| success.command != command && success.requests >= command);
+        // `requests` grows along the list, so if any success is lost, the oldest one is.
         (oldest.requests < command).then_some(oldest)
     }
 }

@@ -40,6 +40,8 @@ impl Checker {
         } else {
             self.check_commit(server, commit);
         }
+
+        // The results drop repeated violations, so explain only one that was retained.
         if self.violations().len() > position {
             let (fault, explanation) = self.unjustified_commit_cause(node);
             self.causes.push(Cause {

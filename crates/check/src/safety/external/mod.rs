@@ -49,10 +49,22 @@ use super::server_record::{ObservedState, ReceivedVotes, VoteRequest};
 const PAST_TERMS: usize = 16;
 
 /// The checker's record of an external node, in addition to its `ServerRecord`.
+///
+/// A *step* is the handling of one input. It is *finished* once all its outputs are performed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExternalRecord {
+    // These fields survive a restart, because they describe the library or the node's disk.
+    /// Whether the node has ever reported a vote. Some libraries do not reveal it.
+    reports_votes: bool,
+    promises: Promises,
+    /// All that the node has heard. Its disk can carry that across a restart.
+    pub(super) clock: VectorClock,
+
+    // This field survives a restart unless the disk is empty.
     /// The node's quorums after the last finished step.
     finished_quorums: Option<QuorumConfig>,
+
+    // The remaining fields describe the time since the node last started.
     /// The node's quorums in its latest report.
     reported_quorums: Option<QuorumConfig>,
     /// The node's state after the last finished step.
@@ -67,13 +79,8 @@ pub(super) struct ExternalRecord {
     durable_snapshot: Option<Position>,
     /// The latest vote request from each candidate.
     vote_requests: Vec<VoteRequest>,
-    /// Whether the node has ever reported a vote. Some libraries do not reveal it.
-    reports_votes: bool,
     /// The senders of undescribed messages in the node's current term. Each may have sent a vote.
     possible_votes: ReceivedVotes,
-    promises: Promises,
-    /// All that the node has heard. Its disk can carry that across a restart.
-    pub(super) clock: VectorClock,
     /// The node's log at the end of each recent term, oldest first.
     past_logs: Vec<(Term, HashedLog)>,
     /// The highest index whose entry the node may have sent since it started.
@@ -91,6 +98,27 @@ struct AppendedChange {
 }
 
 impl ExternalRecord {
+    /// Starts over for a node that has recovered `state` and a snapshot that ends at `snapshot`.
+    fn restart(&mut self, state: ObservedState, snapshot: Position, is_bootstrap: bool) {
+        // The disk may hold the results of a step that the crash interrupted. That step committed
+        // its entries under the membership from before.
+        let finished_quorums = if is_bootstrap {
+            None
+        } else {
+            self.finished_quorums
+        };
+
+        *self = ExternalRecord {
+            reports_votes: self.reports_votes,
+            promises: self.promises,
+            clock: std::mem::take(&mut self.clock),
+            finished_quorums,
+            finished: state,
+            snapshot,
+            ..ExternalRecord::default()
+        };
+    }
+
     /// Returns the quorums that the node may have used in the current step, oldest first.
     fn quorums(&self) -> impl DoubleEndedIterator<Item = QuorumConfig> + use<> {
         self.finished_quorums
@@ -120,8 +148,9 @@ impl ExternalRecord {
         *earlier = request;
     }
 
-    /// Compares the vote requests with a log that now ends at `own`, where that permits the vote. A
-    /// thread may handle a request long after its delivery, when a leader has replaced entries.
+    /// Judges each vote request by the log that now ends at `own`, if that log permits the vote or
+    /// has reached the request's term. A thread may handle a request long after its delivery, when
+    /// a leader has replaced entries.
     fn reconsider_vote_requests(&mut self, own: Position) {
         for request in &mut self.vote_requests {
             let current = VoteRequest { own, ..*request };
@@ -136,6 +165,7 @@ impl ExternalRecord {
 #[derive(Clone, Copy, Debug, Default)]
 struct Promises {
     term: Term,
+    /// The granted vote with the highest term, and its candidate.
     vote: Option<(Term, ServerId)>,
     /// The acknowledgment with the highest term and index.
     ack: Option<Acknowledgment>,

@@ -16,7 +16,7 @@ impl Checker {
     pub(crate) fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {
         let server = node.config.id;
         let before = self.record(server).observed;
-        self.record_report(node);
+        self.record_report(node, before.term);
         self.check_term_monotonic(server, before.term, node.term);
 
         let base = node.log.base();
@@ -40,8 +40,9 @@ impl Checker {
         self.accept_justified_commit(node);
     }
 
-    /// Records the quorums in a node's report and, if it has left a term, its log in that term.
-    fn record_report(&mut self, node: &ExternalNode) {
+    /// Records the quorums in a node's report and, if it has left `previous_term`, its log in that
+    /// term. The report's log change must not have been replayed yet.
+    fn record_report(&mut self, node: &ExternalNode, previous_term: Term) {
         let server = node.config.id;
         let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
         if let Some(reads) = &mut self.reads {
@@ -54,10 +55,10 @@ impl Checker {
         record.external.reports_votes |= node.voted_for.is_some();
 
         // An acknowledgment from the old term may still be sent, after its entry was replaced.
-        if node.term > record.observed.term {
+        if node.term > previous_term {
             let past_logs = &mut record.external.past_logs;
             past_logs.drain(..past_logs.len().saturating_sub(PAST_TERMS - 1));
-            past_logs.push((record.observed.term, record.memory.clone()));
+            past_logs.push((previous_term, record.memory.clone()));
         }
     }
 
@@ -81,6 +82,7 @@ impl Checker {
             self.replace_suffix(node, first, &entries[..inherited], was_leader);
             self.on_external_elected(node.config.id, node.term);
         }
+        // After an election, this repeats the inherited entries, which `on_log_changed` skips.
         self.replace_suffix(node, first, &entries, is_leader);
 
         // A leader that resumes its term may have missed later terms, but not its own commits.
@@ -167,7 +169,7 @@ impl Checker {
         for progress in &node.followers {
             let leadership = &mut self.record_mut(leader).leadership;
             // Only a next index that is too low is reported, because it causes needless resends.
-            let Some(check) = leadership.check_progress(progress.into(), Index(u64::MAX)) else {
+            let Some(check) = leadership.observe_progress(progress.into(), Index(u64::MAX)) else {
                 continue;
             };
             if progress.match_index > check.previous_match_index {
@@ -190,6 +192,7 @@ impl Checker {
         });
     }
 
+    /// Returns whether the nodes can stall, and then handle several inputs between two reports.
     pub(super) fn has_threads(&self) -> bool {
         self.external
             .is_some_and(|capabilities| capabilities.stalls)

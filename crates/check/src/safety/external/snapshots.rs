@@ -9,7 +9,6 @@ use crate::safety::hashed_log::HashedLog;
 use crate::safety::violation::{SnapshotFault, ViolationDetail};
 use crate::safety::{ApplySummary, Checker, Property};
 
-/// How the checker has learned of a node's snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum SnapshotOrigin {
     /// The node reported it while running.
@@ -102,6 +101,7 @@ impl Checker {
         // The snapshot's members must now be in use, even if the status has not changed.
         self.record_mut(node.config.id).external.has_reported = true;
 
+        // Beyond the ghost log, only the node itself knows the term.
         let entry = self.committed.log().get(index);
         let term = entry.map_or(node.log.base().term, |entry| entry.term);
         let was_applied = index.0 <= self.applied.len() as u64;

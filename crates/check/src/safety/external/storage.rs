@@ -1,6 +1,6 @@
 //! Follows an external node's disk, and checks that a restart keeps the node's promises.
 
-use raftworks_core::{Index, ServerId};
+use raftworks_core::{Index, ServerId, Term};
 use raftworks_sim::PendingWrite;
 use raftworks_sim::external::Capabilities;
 use raftworks_sim::host::ExternalNode;
@@ -27,11 +27,12 @@ impl Checker {
         }
     }
 
-    /// Records that a node has lost its memory.
+    /// Records that a node has lost its memory. `ServerRecord::observed` keeps the node's last
+    /// report, which `on_external_start` needs.
     pub(crate) fn on_external_stop(&mut self, server: ServerId) {
         self.forget_private_entries(server);
         let record = self.record_mut(server);
-        record.start();
+        record.reset_to_disk();
         record.external.vote_requests.clear();
     }
 
@@ -55,12 +56,15 @@ impl Checker {
     /// cluster, so its commit index is accepted without a check.
     pub(crate) fn on_external_start(&mut self, node: &ExternalNode, is_bootstrap: bool) {
         let server = node.config.id;
+        let term_before_stop = self.record(server).observed.term;
+
         self.load_recovered_log(node, is_bootstrap);
         if is_bootstrap && self.reports_log() {
             self.extend_committed(server, node.commit, node.term);
         }
         if !self.faults.data_lost {
-            self.check_promises_kept(node);
+            self.check_term_and_vote_kept(node);
+            self.check_acknowledged_entry_kept(server, term_before_stop);
         }
 
         let record = self.record_mut(server);
@@ -70,22 +74,13 @@ impl Checker {
             term: node.term,
             ..ObservedState::default()
         };
-
-        let old = std::mem::take(&mut *record.external);
-        record.external.finished = record.observed;
-        record.external.snapshot = node.log.base();
-        record.external.reports_votes = old.reports_votes;
-        record.external.promises = old.promises;
-        record.external.clock = old.clock;
-
-        // The disk may hold the results of a step that the crash interrupted. That step committed
-        // its entries under the membership from before.
-        if !is_bootstrap {
-            record.external.finished_quorums = old.finished_quorums;
-        }
+        record
+            .external
+            .restart(record.observed, node.log.base(), is_bootstrap);
     }
 
-    /// Replaces the record of a node's in-memory log with the log that it has started with.
+    /// Replaces `ServerRecord::memory` with the log that the node has started with. The entries go
+    /// through `append`, so that they are checked for Log Matching.
     fn load_recovered_log(&mut self, node: &ExternalNode, is_bootstrap: bool) {
         let server = node.config.id;
         let base = node.log.base();
@@ -106,8 +101,8 @@ impl Checker {
         }
     }
 
-    /// Checks that a restarted node still has the term, vote and entries that it promised.
-    fn check_promises_kept(&mut self, node: &ExternalNode) {
+    /// Checks that a restarted node still has the term and vote that its messages promised.
+    fn check_term_and_vote_kept(&mut self, node: &ExternalNode) {
         let server = node.config.id;
         let promises = self.record(server).external.promises;
         self.check_term_monotonic(server, promises.term, node.term);
@@ -128,26 +123,35 @@ impl Checker {
                 }
             });
         }
+    }
 
-        // Only the leader of a later term may have replaced the acknowledged entries.
-        if let Some(ack) = promises.ack
-            && record.observed.term == ack.term
-        {
-            let is_kept = record.memory.get(ack.index) == Some(ack.entry);
-            self.results.check(Property::AckTruthful, is_kept, || {
-                ViolationDetail::FalseAck {
-                    server,
-                    leader: ack.leader,
-                    term: ack.term,
-                    claimed: ack.index,
-                }
-            });
+    /// Checks that the log that `load_recovered_log` has recorded still holds the latest entry that
+    /// the node acknowledged.
+    fn check_acknowledged_entry_kept(&mut self, server: ServerId, term_before_stop: Term) {
+        let record = self.record(server);
+        let Some(ack) = record.external.promises.ack else {
+            return;
+        };
+        // If the node had moved on to a later term, that term's leader may have replaced the entry.
+        if term_before_stop != ack.term {
+            return;
         }
+
+        let is_kept = record.memory.get(ack.index) == Some(ack.entry);
+        self.results.check(Property::AckTruthful, is_kept, || {
+            ViolationDetail::FalseAck {
+                server,
+                leader: ack.leader,
+                term: ack.term,
+                claimed: ack.index,
+            }
+        });
     }
 
     /// Records that the state in `write` is durable.
     pub(crate) fn on_external_write(&mut self, server: ServerId, write: &PendingWrite) {
         if let Some(snapshot) = write.installed() {
+            // The checker knows a snapshot's entries only if one of its logs has the last of them.
             let prefix = self.prefix_up_to(server, snapshot.last);
             self.record_mut(server).durable =
                 prefix.unwrap_or_else(|| placeholder_log(snapshot.last));
@@ -156,18 +160,22 @@ impl Checker {
         let record = &mut self.servers[server_slot(server)];
         record.hard_state = write.hard_state.unwrap_or(record.hard_state);
 
-        // A write from before a durable snapshot may continue a log that the snapshot has replaced.
-        if let Some(log) = write.log
-            && (record.external.durable_snapshot.is_none()
-                || log.first.0 <= record.durable.len() + 1)
-        {
-            record.durable.truncate_from(log.first);
-            for entry in &write.entries {
-                let hashed = record.durable.append(entry);
-                self.ghost_entries.add_holder(entry.index, hashed, server);
+        if let Some(log) = write.log {
+            // While this write was pending, `cover_durable_snapshot` may have replaced the durable
+            // log with a shorter one. If the write would now leave a gap, its entries continue the
+            // replaced log, so they are skipped.
+            let leaves_gap = log.first.0 > record.durable.len() + 1;
+            let is_obsolete = leaves_gap && record.external.durable_snapshot.is_some();
+            if !is_obsolete {
+                record.durable.truncate_from(log.first);
+                for entry in &write.entries {
+                    let hashed = record.durable.append(entry);
+                    self.ghost_entries.add_holder(entry.index, hashed, server);
+                }
             }
         }
 
+        // This write may be older than the durable snapshot, and have truncated covered entries.
         self.cover_durable_snapshot(server);
     }
 

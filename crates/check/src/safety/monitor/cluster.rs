@@ -60,7 +60,8 @@ impl Checker {
             );
         }
 
-        for (property, times) in MONITORED.into_iter().zip(monitor.end_event()) {
+        let passes = monitor.end_event();
+        for (property, times) in MONITORED.into_iter().zip(passes) {
             self.results.record_passes(property, times.into());
         }
         for &promise in monitor.broken() {

@@ -62,7 +62,6 @@ impl Elections {
 }
 
 impl Monitor {
-    /// Checks the server's term, vote, role and timer after `step`.
     pub(super) fn check_elections(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
         let (term, granted_to) = match &step.input {
@@ -84,7 +83,7 @@ impl Monitor {
             && !step.node.configuration().contains(self.config.id);
         let times_out = expires && !gives_up;
 
-        let campaigns = self.must_campaign(step, times_out);
+        let campaigns = self.decide_campaign(step, times_out);
         let has_campaigned = after.term > term && after.role == Role::Candidate;
         self.check(Promise::Campaign, has_campaigned == campaigns);
         let expected_term = term.0.saturating_add(campaigns.into());
@@ -154,7 +153,10 @@ impl Monitor {
         request: &VoteRequest,
     ) -> (Term, Option<ServerId>) {
         let before = &step.before;
-        let response = ResponseKind::Vote(request.proposed);
+        let response = match request.proposed {
+            Some(proposed) => ResponseKind::PreVote(proposed),
+            None => ResponseKind::Vote,
+        };
         let is_pre_vote = request.proposed.is_some();
         self.elections.vote_requested = true;
 
@@ -233,38 +235,26 @@ impl Monitor {
         leader != candidate && is_recent(self.elections.leader_contact)
     }
 
-    /// Returns whether the input must start an election.
-    fn must_campaign(&mut self, step: &Step<'_>, times_out: bool) -> bool {
+    /// Returns whether the input must start an election. If so, records the candidacy.
+    fn decide_campaign(&mut self, step: &Step<'_>, times_out: bool) -> bool {
         let before = &step.before;
         if matches!(step.input, Input::Campaign | Input::TimeOut) {
             self.check_forced_election(step);
         }
 
-        let mut transfer = false;
-        let campaigns = match step.input {
-            Input::Campaign => step.accepted(),
-            Input::Message(message) if message.term == before.term => match message.rpc {
-                // The target of a transfer skips PreVote (dissertation §3.10).
-                Rpc::TimeoutNow => {
-                    transfer = true;
-                    before.leader == Some(message.from) && before.may_campaign
-                }
-                Rpc::PreVote { term, granted } => {
-                    let is_for_next_term = term.0.checked_sub(1) == Some(before.term.0);
-                    before.role == Role::PreCandidate
-                        && is_for_next_term
-                        && self.count_pre_vote(message.from, granted)
-                }
-                _ => false,
-            },
-            _ if times_out => {
-                self.elections.answered = 0;
-                self.elections.pre_votes = server_bit(self.config.id);
-                // A sole voter wins its PreVote round at once.
-                !self.config.pre_vote || self.quorums.is_election_quorum(self.elections.pre_votes)
+        let wins_pre_vote = self.advance_pre_vote(step, times_out);
+        let is_forced = matches!(step.input, Input::Campaign) && step.accepted();
+        // The target of a transfer skips PreVote (dissertation §3.10).
+        let transfer = match &step.input {
+            Input::Message(message) if matches!(message.rpc, Rpc::TimeoutNow) => {
+                message.term == before.term
+                    && before.leader == Some(message.from)
+                    && before.may_campaign
             }
             _ => false,
         };
+        let campaigns =
+            wins_pre_vote || is_forced || transfer || (times_out && !self.config.pre_vote);
 
         if campaigns {
             self.elections.candidacy = Candidacy {
@@ -288,14 +278,34 @@ impl Monitor {
         self.check(Promise::Campaign, step.accepted() == allowed);
     }
 
-    /// Counts a reply in the current PreVote round, and returns whether the round is won.
-    fn count_pre_vote(&mut self, voter: ServerId, granted: bool) -> bool {
+    /// Starts a PreVote round on a timeout, or counts a reply in the current round. Returns whether
+    /// the input wins the round, which a sole voter does at once.
+    fn advance_pre_vote(&mut self, step: &Step<'_>, times_out: bool) -> bool {
+        let before = &step.before;
         let elections = &mut self.elections;
-        // Only a voter's first reply counts.
-        if granted && elections.answered & server_bit(voter) == 0 {
-            elections.pre_votes |= server_bit(voter);
+        if times_out {
+            elections.answered = 0;
+            elections.pre_votes = server_bit(self.config.id);
+            return self.quorums.is_election_quorum(elections.pre_votes);
         }
-        elections.answered |= server_bit(voter);
+
+        let Input::Message(message) = &step.input else {
+            return false;
+        };
+        let Rpc::PreVote { term, granted } = message.rpc else {
+            return false;
+        };
+        let is_for_next_term = term.0.checked_sub(1) == Some(before.term.0);
+        if before.role != Role::PreCandidate || message.term != before.term || !is_for_next_term {
+            return false;
+        }
+
+        // Only a voter's first reply counts.
+        let voter = server_bit(message.from);
+        if granted && elections.answered & voter == 0 {
+            elections.pre_votes |= voter;
+        }
+        elections.answered |= voter;
         self.quorums.is_election_quorum(elections.pre_votes)
     }
 
@@ -313,6 +323,7 @@ impl Monitor {
                 message.term < candidacy.term || described == candidacy
             }
             Body::RequestPreVote { term, .. } => term.0.checked_sub(1) == Some(message.term.0),
+            // No other message describes an election.
             _ => true,
         };
         self.check(Promise::VoteRequest, truthful);

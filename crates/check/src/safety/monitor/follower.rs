@@ -21,9 +21,12 @@ const MAX_HELD_RESPONSES: usize = 1024;
 /// The contents of a response that its request determines.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ResponseKind {
-    /// A vote, or a pre-vote for the given term.
-    Vote(Option<Term>),
+    Vote,
+    /// A reply to a request for a pre-vote in the given term.
+    PreVote(Term),
+    /// An acknowledgment of the log up to the given index.
     Accepted(Index, Round),
+    /// A rejection of the `AppendEntries` request whose previous entry has the given index.
     Rejected(Index, Round),
     /// A response to a chunk of the snapshot that ends at the given position.
     Chunk(Position, Round, ChunkReceipt),
@@ -33,8 +36,8 @@ impl ResponseKind {
     #[inline]
     fn of(body: &Body<Command>) -> Option<ResponseKind> {
         Some(match *body {
-            Body::RequestVoteReply { .. } => ResponseKind::Vote(None),
-            Body::RequestPreVoteReply { term, .. } => ResponseKind::Vote(Some(term)),
+            Body::RequestVoteReply { .. } => ResponseKind::Vote,
+            Body::RequestPreVoteReply { term, .. } => ResponseKind::PreVote(term),
             Body::AppendEntriesAccepted { match_index, round } => {
                 ResponseKind::Accepted(match_index, round)
             }
@@ -66,7 +69,8 @@ struct Response {
     kind: ResponseKind,
     /// Whether the response grants a vote.
     granted: bool,
-    /// Number of snapshot changes when the request was handled.
+    /// The value of `Snapshots::count` when the request was handled. That many changes must be
+    /// durable before the server acknowledges part of a snapshot.
     snapshot_changes: usize,
 }
 
@@ -74,6 +78,7 @@ struct Response {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Responses {
     owed: VecDeque<Response>,
+    /// Whether `MAX_HELD_RESPONSES` was exceeded. From then on, `owed` stays empty.
     overflowed: bool,
 }
 
@@ -205,7 +210,6 @@ impl Monitor {
         self.responses.push(response);
     }
 
-    /// Records that the server owes a response that grants a vote or pre-vote.
     pub(super) fn expect_grant(&mut self, to: ServerId, kind: ResponseKind) {
         let response = Response {
             granted: true,
@@ -214,7 +218,6 @@ impl Monitor {
         self.responses.push(response);
     }
 
-    /// Returns a response in the server's current term that grants no vote.
     fn response(&self, to: ServerId, kind: ResponseKind) -> Response {
         Response {
             to,
@@ -254,12 +257,15 @@ impl Monitor {
         };
 
         match kind {
-            ResponseKind::Vote(_) => self.check(Promise::Vote, granted == expected.granted),
+            ResponseKind::Vote | ResponseKind::PreVote(_) => {
+                self.check(Promise::Vote, granted == expected.granted);
+            }
             // `check_acknowledgment` covers the acknowledgment of a complete snapshot.
             ResponseKind::Chunk(_, _, receipt) if receipt.received > 0 && !receipt.installed => {
                 let is_durable = self.snapshots.durable >= expected.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);
             }
+            // Any other response is correct because it was owed, so only count the check.
             _ => self.check(Promise::Response, true),
         }
     }

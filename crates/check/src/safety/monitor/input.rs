@@ -14,6 +14,7 @@ use crate::safety::quorum::{ServerSet, server_bit};
 /// A summary of a [`NodeInput`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Input {
+    /// The server's deadline has passed.
     Timer,
     Message(Received),
     /// The report that the writes from `first` to `last` are durable.
@@ -25,7 +26,9 @@ pub(crate) enum Input {
         size_bytes: u64,
     },
     Read(ReadKind),
+    /// A request to expire the election timer early.
     TimeOut,
+    /// A request to start an election without a PreVote round.
     Campaign,
     Transfer(ServerId),
     /// A request to change the members, with the servers that were locked out before it.
@@ -56,23 +59,24 @@ fn kept_quorums(node: &CoreNode, change: &Change) -> Option<Quorums> {
     Some(node.configuration().members()?.quorums())
 }
 
-/// A summary of a received message.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Received {
     pub(super) from: ServerId,
     pub(super) term: Term,
+    /// Whether the receiver's configuration locks out the sender.
     pub(super) locked_out: bool,
     pub(super) rpc: Rpc,
 }
 
-/// The contents of a received message.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Rpc {
     VoteRequest(VoteRequest),
+    /// A reply to a request for a pre-vote in `term`.
     PreVote {
         term: Term,
         granted: bool,
     },
+    /// A reply to a request for a vote. I5 counts the votes, so the monitor needs no details.
     Vote,
     Append(Append),
     Chunk(Chunk),
@@ -95,7 +99,6 @@ pub(super) enum Outcome {
     Partial { received: u64, known: Option<u64> },
 }
 
-/// A summary of an `InstallSnapshot` request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Chunk {
     pub(super) snapshot: SnapshotId,
@@ -106,7 +109,6 @@ pub(super) struct Chunk {
     pub(super) round: Round,
 }
 
-/// A request for a vote or a pre-vote.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct VoteRequest {
     /// The proposed term, if this is a request for a pre-vote.

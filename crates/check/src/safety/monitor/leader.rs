@@ -1,5 +1,8 @@
 //! Records the requests that a leader sends and the responses that it receives, and checks what it
 //! concludes from them: its commit index, its lease, and whether it may stay in office.
+//!
+//! A leader stamps its requests with a *round* number, which the responses echo. The round thus
+//! tells how recent the request behind a response is.
 
 use std::collections::VecDeque;
 
@@ -19,17 +22,18 @@ use crate::safety::quorum::{ServerSet, server_bit};
 /// Number of rounds whose send times are kept. An older round counts as the oldest one kept.
 const MAX_ROUNDS: usize = 128;
 
-/// The denominator of a clock drift in parts per million.
 const MILLION: u128 = 1_000_000;
 
 /// A leader's exchange with one follower in the current term.
 #[derive(Clone, Debug)]
 pub(super) struct Follower {
     pub(super) id: ServerId,
+    /// The highest index that the follower has reported as stored, or 0 if it has lost data.
     acknowledged: Index,
     /// The latest round that the follower has answered, and the time at which it was first sent.
     pub(super) round: Round,
     round_sent_at: Option<Time>,
+    /// Time of the follower's last response, or else the time at which this record was created.
     heard_at: Time,
     /// The first round sent to the follower since `acknowledged` last advanced.
     round_after_ack: Option<Round>,
@@ -40,6 +44,7 @@ pub(super) struct Follower {
     /// Number of responses that reported missing data. Each justifies sending that data again.
     resends_allowed: u32,
     in_flight: VecDeque<InFlight>,
+    /// Whether the leader has concluded that the follower lost acknowledged entries.
     regressed: bool,
     pub(super) transfer: Transfer,
 }
@@ -177,11 +182,15 @@ impl Follower {
 /// The record of a server's latest term as leader.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Leadership {
+    /// Index of the no-op entry that starts the term.
     pub(super) first_index: Index,
+    /// Whether the server won the election in the current event. `Monitor::end_event` clears it.
     pub(super) just_elected: bool,
     pub(super) followers: Vec<Follower>,
     /// The time at which each recent round was first sent.
     rounds: VecDeque<(Round, Time)>,
+    /// Size of the commands above the commit index. `check_admission` adds each accepted proposal,
+    /// and `check_commit` subtracts the committed commands.
     uncommitted_bytes: u64,
     /// The followers that must be sent a request before the server is idle.
     heartbeats_due: ServerSet,
@@ -197,7 +206,6 @@ pub(super) struct Leadership {
 }
 
 impl Leadership {
-    /// Creates the record of a server that has won an election in `step`.
     fn begin(step: &Step<'_>) -> Leadership {
         let before = &step.before;
         let uncommitted = step
@@ -238,7 +246,7 @@ impl Leadership {
         self.rounds.push_back((round, now));
     }
 
-    pub(super) fn follower(&mut self, id: ServerId) -> Option<&mut Follower> {
+    pub(super) fn follower_mut(&mut self, id: ServerId) -> Option<&mut Follower> {
         self.followers.iter_mut().find(|follower| follower.id == id)
     }
 }
@@ -295,7 +303,6 @@ impl Monitor {
             .fold(0, |set, follower| set | server_bit(follower.id))
     }
 
-    /// Returns the leader and those of its followers that satisfy `predicate`.
     pub(super) fn leader_and_followers(&self, predicate: impl Fn(&Follower) -> bool) -> ServerSet {
         server_bit(self.config.id) | self.followers_where(predicate)
     }
@@ -346,7 +353,7 @@ impl Monitor {
             return;
         };
 
-        // Nor does one from before the follower was removed and added again.
+        // Nor does a response from before the follower was removed and added again.
         let progress = step
             .node
             .server()
@@ -358,7 +365,7 @@ impl Monitor {
         }
 
         let sent_at = self.leadership.round_sent_at(round);
-        let Some(follower) = self.leadership.follower(message.from) else {
+        let Some(follower) = self.leadership.follower_mut(message.from) else {
             return;
         };
         let is_receiving_snapshot = step.node.outgoing_snapshot(message.from).is_some();
@@ -388,7 +395,6 @@ impl Monitor {
         }
     }
 
-    /// Checks what the server has done as leader in `step`, and that it admits the right proposals.
     pub(super) fn check_leadership(&mut self, step: &Step<'_>) {
         self.check_admission(step);
 
@@ -531,6 +537,7 @@ impl Monitor {
                 | ChangeRefusal::AnotherUnderWay { .. }
                 | ChangeRefusal::TransferUnderWay => !is_free,
                 ChangeRefusal::NotCaughtUp { server, .. } => ready & server_bit(*server) == 0,
+                // The monitor does not verify the other reasons for a refusal here.
                 _ => true,
             },
             _ => true,
@@ -679,7 +686,7 @@ impl Monitor {
         let mut target = step.before.transfer;
         match step.input {
             Input::Transfer(new) => {
-                let is_follower = self.leadership.follower(new).is_some();
+                let is_follower = self.leadership.follower_mut(new).is_some();
                 let can_lead = is_follower && step.node.configuration().is_voter(new);
                 self.check(Promise::Transfer, step.accepted() == can_lead);
                 // Repeating the request does not extend the deadline.
@@ -698,7 +705,7 @@ impl Monitor {
 
         // The target is sure to be up to date (§5.4.1) only if it has the whole log.
         if let Some(target) = target
-            && let Some(follower) = self.leadership.follower(target)
+            && let Some(follower) = self.leadership.follower_mut(target)
             && follower.acknowledged >= step.after.last.index
         {
             self.leadership.targets_ready |= server_bit(target);
@@ -763,7 +770,7 @@ impl Monitor {
         let is_current = !self.leadership.outbox_is_stale;
         // Only AppendEntries counts here. A snapshot chunk may have been held back since an earlier
         // round.
-        if is_current && let Some(follower) = self.leadership.follower(to) {
+        if is_current && let Some(follower) = self.leadership.follower_mut(to) {
             follower.round_after_ack.get_or_insert(round);
         }
 
@@ -782,9 +789,11 @@ impl Monitor {
         let Some(last) = entries.last() else {
             return;
         };
-        let follower = self.leadership.follower(to);
-        let data = Data::Entries { previous };
-        let has_reason = follower.is_none_or(|follower| follower.on_data_sent(data));
+        let has_reason = match self.leadership.follower_mut(to) {
+            Some(follower) => follower.on_data_sent(Data::Entries { previous }),
+            // The leader no longer tracks the receiver, so no earlier request is on record.
+            None => true,
+        };
         if is_current {
             self.check(Promise::Retransmission, has_reason);
             self.check_flow_control(node, to, entries, last.index);
@@ -809,7 +818,7 @@ impl Monitor {
         if node
             .follower(to)
             .is_some_and(|progress| progress.mode == Mode::Replicate)
-            && let Some(Follower { in_flight, .. }) = self.leadership.follower(to)
+            && let Some(Follower { in_flight, .. }) = self.leadership.follower_mut(to)
         {
             let bytes_in_flight: u64 = in_flight.iter().map(|request| request.bytes).sum();
             allowed &= in_flight.len() < config.max_messages_in_flight as usize
@@ -827,7 +836,8 @@ impl Monitor {
             follower.resends_allowed = follower.resends_allowed.min(1);
         }
 
-        let unasked = std::mem::take(&mut leadership.targets_ready) & !leadership.targets_asked;
+        let unasked = leadership.targets_ready & !leadership.targets_asked;
+        leadership.targets_ready = 0;
         if self.state.leads() {
             self.check(Promise::Heartbeat, self.leadership.heartbeats_due == 0);
             self.check(Promise::Transfer, unasked == 0);

@@ -33,7 +33,8 @@ use self::storage::Storage;
 use super::quorum::QuorumConfig;
 use super::{Promise, Property};
 
-/// The properties that consist of promises, in order.
+/// The properties that consist of promises. Their ordinals must be consecutive, because
+/// [`Monitor::check`] turns an ordinal into a position in this list.
 pub(super) const MONITORED: [Property; 5] = [
     Property::ElectionRules,
     Property::ReplicationRules,
@@ -50,15 +51,20 @@ struct State {
     role: Role,
     leader: Option<ServerId>,
     commit: Index,
+    /// The last index that has been compacted out of the log.
     base: Index,
     last: Position,
     configuration: Index,
     /// Whether the configuration is joint and ends as soon as it is committed.
     leaves_joint: bool,
     may_campaign: bool,
+    /// When the election timer or, on a leader, the heartbeat timer expires.
     timer: Option<Time>,
+    /// The target of a leadership transfer in progress.
     transfer: Option<ServerId>,
+    /// When the leader's lease ends.
     lease: Option<Time>,
+    /// Number of pending reads.
     reads: usize,
 }
 
@@ -139,7 +145,8 @@ pub(crate) struct Monitor {
     /// The latest time that was passed to the server.
     now: Time,
     state: State,
-    /// The latest input.
+    /// The latest input. The server consumes it, so `before_input` keeps this summary for the
+    /// `after_input` call that must follow.
     input: Input,
     /// The quorums of the server's configuration. Not kept current for a follower.
     quorums: QuorumConfig,
@@ -150,7 +157,7 @@ pub(crate) struct Monitor {
     snapshots: Snapshots,
     storage: Storage,
     broken: Vec<Promise>,
-    /// Number of checks in this event for each of [`MONITORED`].
+    /// Number of passed checks in this event for each of [`MONITORED`].
     checks: [u32; MONITORED.len()],
 }
 
@@ -180,6 +187,8 @@ impl Monitor {
     pub(crate) fn restart(&mut self, node: &CoreNode, disk: &Disk, now: Time) {
         let old = std::mem::replace(self, Monitor::new(node, disk, now));
         self.reads = old.reads.after_restart(node.term());
+
+        // A restart does not excuse the earlier breaches.
         for promise in old.broken {
             self.check(promise, false);
         }
@@ -196,7 +205,8 @@ impl Monitor {
         self.input = Input::of(node, input);
     }
 
-    /// Checks the effect of that input, which the node handled at `now` on its own clock.
+    /// Checks the effect of the input that was last passed to [`Monitor::before_input`]. The node
+    /// handled it at `now` on its own clock.
     pub(crate) fn after_input(&mut self, node: &CoreNode, now: Time, reply: &NodeReply) {
         let mut input = self.input;
         if let Input::Message(message) = &input {
@@ -286,6 +296,7 @@ impl Monitor {
             }
             Body::ReadIndex { read } => self.check_read_forwarded(read),
             Body::ReadIndexReply { read, index } => self.check_read_index(message.to, read, index),
+            // The rest are responses to vote requests, `AppendEntries` and `InstallSnapshot`.
             _ => self.check_response(message),
         }
     }

@@ -15,7 +15,7 @@ use super::{Monitor, Promise, Step};
 enum Stage {
     /// The read needs an index from the leader.
     Forwarded,
-    /// The read needs a quorum to answer requests of this term from after this round.
+    /// The read needs a quorum to answer requests in the given term, from after the given round.
     Confirming(Term, Round),
     Confirmed,
 }
@@ -44,8 +44,9 @@ impl Read {
 pub(super) struct Reads {
     /// Oldest first. A duplicated request from a follower appears twice.
     pending: Vec<Read>,
-    /// The IDs sent to a leader since the server started, and before its last restart.
+    /// The IDs sent to a leader since the server started.
     forwarded: Option<RangeInclusive<u64>>,
+    /// The value of `forwarded` at the last restart before which any read was forwarded.
     forwarded_earlier: Option<RangeInclusive<u64>>,
 }
 
@@ -62,7 +63,6 @@ impl Reads {
         }
     }
 
-    /// Records that the leader has answered a forwarded read with `index`.
     fn confirm_forwarded(&mut self, id: ReadId, index: Index) {
         let forwarded = self
             .pending
@@ -122,7 +122,6 @@ impl Monitor {
         }
     }
 
-    /// Records a read that starts on this server, and checks that its ID is not in use.
     fn start_read(&mut self, step: &Step<'_>, kind: ReadKind, id: ReadId) {
         let is_new = self
             .reads

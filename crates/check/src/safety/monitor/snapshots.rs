@@ -1,5 +1,8 @@
 //! Follows snapshot transfers: what a follower must make of each chunk, which snapshot changes are
 //! durable, and how much a leader may send to whom.
+//!
+//! A leader has `max_snapshots_in_flight` *slots*, and needs a free one to start a transfer. Within
+//! a transfer, it may send only the chunks in a *window* after the acknowledged bytes.
 
 use std::collections::VecDeque;
 
@@ -59,6 +62,7 @@ impl ChunkReceipt {
 /// A change that needs a write of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Change {
+    /// The server's own snapshot, up to this index.
     Taken(Index),
     /// The bytes `start..end` of a received snapshot.
     Chunk {
@@ -82,7 +86,8 @@ pub(super) struct Snapshots {
     incoming_term: Term,
     /// Start and end of each chunk that has arrived but is not queued, ordered by start.
     buffered: Vec<(u64, u64)>,
-    /// Whether outgoing chunks may have been waiting for their snapshot to become durable.
+    /// Whether outgoing chunks may have been waiting for their snapshot to become durable. It is
+    /// set when a snapshot is taken, and cleared once it is durable and the server is idle.
     chunks_were_held: bool,
 }
 
@@ -208,7 +213,8 @@ impl Monitor {
                 .incoming
                 .is_some_and(|(id, _)| id.last.index > chunk.snapshot.last.index);
         let receipt = if chunk.snapshot.last.index <= commit {
-            // The server already has every entry of such a snapshot, so it needs none of the data.
+            // The server has committed every entry that the snapshot covers, so it needs no data.
+            // It also discards a partial snapshot that covers only committed entries.
             self.snapshots
                 .incoming
                 .take_if(|(id, _)| id.last.index <= commit);
@@ -260,7 +266,7 @@ impl Monitor {
         received: u64,
     ) {
         let last_round = self.leadership.last_round();
-        let Some(follower) = self.leadership.follower(from) else {
+        let Some(follower) = self.leadership.follower_mut(from) else {
             return;
         };
         let transfer = &mut follower.transfer;
@@ -301,13 +307,13 @@ impl Monitor {
             !self.snapshots.changes.contains(&taken),
         );
 
-        // The window and the slots may have changed since such a chunk was queued.
+        // If the chunk has been waiting, the window and the slots may have changed meanwhile.
         if self.snapshots.chunks_were_held || self.leadership.outbox_is_stale {
             return;
         }
 
         let has_slot = self.slots_in_use(node, to) < self.config.max_snapshots_in_flight as usize;
-        let Some(follower) = self.leadership.follower(to) else {
+        let Some(follower) = self.leadership.follower_mut(to) else {
             return;
         };
         follower.transfer.round_after_ack.get_or_insert(round);

@@ -26,8 +26,11 @@ struct IssuedWrite {
     /// The term and vote once this write is durable, and the last index that it stores.
     hard_state: HardState,
     last: Index,
-    /// If the write stores a snapshot change, the last index that it installs, or else zero.
+    /// Whether the write stores a snapshot that the server took, or a chunk that it received.
+    changes_snapshot: bool,
+    /// The last index of the received snapshot, if the write installs one.
     installs: Option<Index>,
+    /// Whether the server has been told that the write is durable.
     reported: bool,
 }
 
@@ -47,6 +50,7 @@ pub(super) struct Storage {
     install: Option<(Position, Install)>,
     /// The issued writes, starting with the oldest that has not been reported as durable.
     pending: VecDeque<IssuedWrite>,
+    /// The highest index that the host lets the server apply. It is `u64::MAX` until one is set.
     pub(super) apply_limit: Index,
 }
 
@@ -111,7 +115,6 @@ fn snapshot_end(node: &CoreNode) -> Position {
 }
 
 impl Monitor {
-    /// Checks that a server that has just started has the state that is on its `disk`.
     pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
         let covered = self.storage.snapshot;
         // The stored entries are stale unless they include or directly follow the snapshot's end.
@@ -174,7 +177,6 @@ impl Monitor {
         (lowest..=covered).contains(&step.after.base) && bytes <= config.max_trailing_bytes
     }
 
-    /// Records the report that the writes from `first` to `last` are durable.
     fn on_written(&mut self, first: WriteId, last: WriteId) {
         let storage = &mut self.storage;
         for write in storage
@@ -193,6 +195,8 @@ impl Monitor {
             storage.stable = storage.stable.max(write.last);
             if let Some(installed) = write.installs {
                 storage.stable = storage.stable.max(installed);
+            }
+            if write.changes_snapshot {
                 self.snapshots.on_durable();
             }
             storage.pending.pop_front();
@@ -225,12 +229,11 @@ impl Monitor {
             storage.hard_state = hard_state;
         }
         let installs = match write.snapshot.as_deref() {
-            None => None,
+            None | Some(SnapshotWrite::Part { installs: None, .. }) => None,
             Some(SnapshotWrite::Taken(snapshot)) => {
                 storage.snapshot = snapshot.last;
-                Some(Index::ZERO)
+                None
             }
-            Some(SnapshotWrite::Part { installs: None, .. }) => Some(Index::ZERO),
             Some(SnapshotWrite::Part { snapshot, .. }) => {
                 storage.snapshot = snapshot.last;
                 Some(snapshot.last.index)
@@ -250,6 +253,7 @@ impl Monitor {
             at: self.now,
             hard_state: storage.hard_state,
             last: write.log.map_or(Index::ZERO, |log| log.last),
+            changes_snapshot: write.snapshot.is_some(),
             installs,
             reported: false,
         });

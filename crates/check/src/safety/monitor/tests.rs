@@ -129,6 +129,8 @@ fn correct_servers_keep_every_promise() {
     }
 }
 
+/// Each case falsifies the monitor's records or settings before every event, or shows it a made-up
+/// output, and names the promise that then appears broken.
 #[test]
 fn behavior_that_contradicts_the_records_is_a_breach() {
     type Tamper = fn(&mut Monitor);
@@ -280,9 +282,11 @@ fn lost_heartbeat_is_a_breach() {
 /// The followers' clocks are fast, so they elect a successor while the lease is valid.
 #[test]
 fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
-    let text = "servers 3\nlatency 1ms\nelection-timeout 1s..1200ms\nserver 1 election-timeout 1s..1s\noption lease drift 1%\nuntil 3s\nat 1500ms isolate 1\n";
+    let text = "servers 3\nlatency 1ms\nelection-timeout 1s..1200ms\n\
+        server 1 election-timeout 1s..1s\noption lease drift 1%\nuntil 3s\nat 1500ms isolate 1\n";
     for fault_is_known in [false, true] {
         let tested = run(text, |run| {
+            // Speed the clocks up 2.5 times, once, after the first election timeout has passed.
             let is_fast = run.world.hosts()[1].clock().rate_permille() > 1_000;
             if run.world.now() <= Time(1_200_000) || is_fast {
                 return;

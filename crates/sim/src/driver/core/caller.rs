@@ -17,49 +17,60 @@ use crate::rng::Purpose;
 /// Upper bound on the poll delay, which keeps it within the range of the RNG.
 const MAX_POLL_DELAY_US: u64 = u32::MAX as u64;
 
-/// Factor by which a slow installation of a snapshot takes longer than other writes.
 const SLOW_INSTALL_FACTOR: u64 = 20;
+
+/// A background snapshot finishes at one in this many poll loops.
+const SNAPSHOT_FINISH_ODDS: u64 = 8;
+
+/// Filler that about half of the scrambled snapshots get.
+const PADDING_BYTES: u8 = 3;
 
 /// First bytes of a scrambled snapshot. A plain one starts with its number of sessions.
 const SCRAMBLED: [u8; 2] = [0xFF; 2];
 
 /// Batching.
 impl Driver<'_> {
-    /// Returns whether to postpone polling, so that more inputs can join the batch.
+    /// Returns whether to poll the server now. Otherwise, a poll is scheduled for later, so that
+    /// more inputs can join the batch.
     #[inline]
-    pub(super) fn delays_poll(&mut self) -> bool {
-        if self.hosts[self.index].caller.poll_at.is_none() && !self.schedule_poll() {
-            return false;
+    pub(super) fn try_begin_poll(&mut self) -> bool {
+        if self.hosts[self.index].caller.poll_at.is_none() {
+            if !self.may_delay_polls() {
+                return true;
+            }
+            self.schedule_poll();
         }
 
         let caller = &mut self.hosts[self.index].caller;
-        let is_due = caller.poll_at.take_if(|at| *at <= self.cx.now).is_some();
-        if is_due {
-            caller.interrupted = false;
+        if caller.poll_at.is_some_and(|at| at > self.cx.now) {
+            return false;
         }
-        !is_due
+        caller.poll_at = None;
+        caller.interrupted = false;
+        true
     }
 
-    /// Returns whether to stop polling early and handle the remaining outputs later.
+    /// Postpones the remaining outputs to a later poll, at random. Returns whether it did.
     #[inline]
-    pub(super) fn interrupts_poll(&mut self) -> bool {
-        let interrupts = self.one_in(8) && self.schedule_poll();
+    pub(super) fn maybe_interrupt_poll(&mut self) -> bool {
+        let interrupts = self.one_in(8) && self.may_delay_polls();
+        if interrupts {
+            self.schedule_poll();
+        }
         self.hosts[self.index].caller.interrupted = interrupts;
         interrupts
     }
 
-    /// Schedules a poll after a random delay. Returns `false` if polls are not delayed.
     #[inline]
-    fn schedule_poll(&mut self) -> bool {
-        let max_us = self.cx.settings.options.poll_delay_us;
+    fn may_delay_polls(&self) -> bool {
         // The time limits of the recovery phase assume that servers react at once.
-        if max_us == 0 || self.is_recovering {
-            return false;
-        }
+        self.cx.settings.options.poll_delay_us > 0 && !self.is_recovering
+    }
 
+    fn schedule_poll(&mut self) {
+        let max_us = self.cx.settings.options.poll_delay_us;
         let delay_us = self.choose(max_us.min(MAX_POLL_DELAY_US));
         self.hosts[self.index].caller.poll_at = Some(self.cx.now.after_us(delay_us));
-        true
     }
 }
 
@@ -144,25 +155,24 @@ impl Driver<'_> {
 
 /// Snapshots.
 impl Driver<'_> {
-    /// Returns whether the snapshot that is due is saved in the background, while the server
-    /// continues to apply entries. Starts saving it if necessary.
-    pub(super) fn snapshots_in_background(&mut self) -> bool {
-        let host = &self.hosts[self.index];
-        if host.caller.unreported_snapshot.is_some() {
-            return true;
+    /// Takes the snapshot that is due. With API fuzzing, it may instead be saved in the background,
+    /// while the server continues to apply entries. No other is started here in the meantime.
+    pub(super) fn begin_snapshot(&mut self) {
+        if self.hosts[self.index].caller.unreported_snapshot.is_some() {
+            return;
         }
 
-        let starts = self.one_in(2);
-        if starts {
+        if self.one_in(2) {
             let snapshot = self.serialize_store();
             self.hosts[self.index].caller.unreported_snapshot = Some(snapshot);
+        } else {
+            self.take_snapshot();
         }
-        starts
     }
 
     /// Finishes saving the background snapshot, at random.
     pub(super) fn maybe_report_snapshot(&mut self) {
-        if self.choose(7) == 0
+        if self.choose(SNAPSHOT_FINISH_ODDS - 1) == 0
             && let Some((index, image)) = self.hosts[self.index].caller.unreported_snapshot.take()
         {
             self.report_snapshot(index, image);
@@ -176,15 +186,17 @@ impl Driver<'_> {
             return image;
         }
 
+        // The final 1 separates these keys from those of `choose`.
         let index = host.node.last_applied().0;
         let bits = |incarnation| {
             let key = [host.id.0, incarnation, index, 1];
             self.cx.rng.bits(Purpose::ApiUsage, key)
         };
+        // The salt changes with each restart. Its keys start at 1, because the padding uses 0.
         let salt = bits(u64::from(host.incarnation) + 1) as u16;
 
         // Sizes must often be equal too, or they alone would tell two snapshots apart.
-        let padding = (bits(0) % 2) as u8 * 3;
+        let padding = (bits(0) % 2) as u8 * PADDING_BYTES;
         scramble(image, salt, padding)
     }
 }
@@ -218,6 +230,7 @@ impl Driver<'_> {
     }
 
     /// Returns `true` with a probability of 1 in `n` if API fuzzing is on, and otherwise `false`.
+    /// Each draw advances the host's counter of choices, so the order of calls affects the run.
     #[inline]
     pub(super) fn one_in(&mut self, n: u64) -> bool {
         self.cx.settings.options.api_fuzzing && self.choose(n - 1) == 0
@@ -280,7 +293,9 @@ mod tests {
         assert_eq!(digest(&first), Some(store.digest()));
         assert_eq!(digest(&scramble(store.image(true), 3, 3)), digest(&first));
 
-        for split in 4..first.len() {
+        // Splitting within the header could reproduce the second snapshot.
+        let header_bytes = SCRAMBLED.len() + size_of::<u16>();
+        for split in header_bytes..first.len() {
             let mixed = [&first[..split], &second[split..]].concat();
             assert_ne!(digest(&mixed), Some(store.digest()), "split at {split}");
         }

@@ -47,7 +47,6 @@ impl Driver<'_> {
         reply
     }
 
-    /// Returns the node's term if it is the leader.
     #[inline]
     fn led_term(&self) -> Option<Term> {
         let node = self.hosts[self.index].node.core();
@@ -72,6 +71,8 @@ impl Driver<'_> {
         if node.is_leader() && led_term != Some(node.term()) {
             self.observer.on_elected(id, node.term());
         }
+
+        // These two changes are read from the node's notes, so the notes are drained afterward.
         if let Some(snapshot) = self.hosts[self.index].node.core_mut().installed_snapshot() {
             self.observer.on_snapshot_installed(id, snapshot);
         }
@@ -79,11 +80,11 @@ impl Driver<'_> {
             self.report_truncation(first, led_term);
         }
 
-        if self.delays_poll() {
+        if self.try_begin_poll() {
+            self.poll_node(led_term);
+        } else {
             self.observer
                 .on_log_current(&self.hosts[self.index], led_term);
-        } else {
-            self.poll_node(led_term);
         }
 
         let new_role = self.hosts[self.index].node.core().role();
@@ -137,7 +138,8 @@ impl Driver<'_> {
             let output = node.poll();
             self.observer.on_polled(host.id, node, output.as_ref());
             let Some(output) = output else {
-                if self.start_applying() {
+                let has_more_outputs = self.start_applying();
+                if has_more_outputs {
                     continue;
                 }
                 break;
@@ -175,7 +177,7 @@ impl Driver<'_> {
                 }
             }
 
-            if self.interrupts_poll() {
+            if self.maybe_interrupt_poll() {
                 break;
             }
         }
@@ -270,10 +272,10 @@ impl Driver<'_> {
         self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
     }
 
-    /// Replaces the state machine with the contents of a snapshot.
     fn restore_store(&mut self, snapshot: &Snapshot) {
         let host = &mut self.hosts[self.index];
         let image = host.disk.image(snapshot);
+        // A missing or malformed image leaves the store empty. The observer sees its digest.
         host.store = image
             .and_then(|image| load_image(image))
             .unwrap_or_default();
@@ -316,6 +318,7 @@ impl Driver<'_> {
         };
 
         let host = &mut self.hosts[self.index];
+        // A background snapshot can be older than the store, so take the digest from the image.
         let digest = load_image(&image).unwrap_or_default().digest();
         self.observer.on_snapshot_taken(host.id, &snapshot, digest);
 
@@ -416,8 +419,6 @@ impl Driver<'_> {
         self.send(Address::Server(message.to), Packet::Raft(message));
     }
 
-    /// Applies the entries `first..=last`, responds to their clients, and takes a snapshot if one
-    /// is due.
     fn apply(&mut self, first: Index, last: Index) {
         let deduplicate = self.is_rule_enabled(Rule::ApplyOnce);
         let host = &mut self.hosts[self.index];
@@ -440,12 +441,11 @@ impl Driver<'_> {
         });
         self.respond_to_applied(first, last);
 
-        if self.is_snapshot_due(last) && !self.snapshots_in_background() {
-            self.take_snapshot();
+        if self.is_snapshot_due(last) {
+            self.begin_snapshot();
         }
     }
 
-    /// Returns whether enough entries up to `applied` lie beyond the latest snapshot.
     #[inline]
     fn is_snapshot_due(&self, applied: Index) -> bool {
         let Some(interval) = self.cx.settings.options.snapshot_every else {

@@ -11,7 +11,6 @@ use crate::kv::{ClientId, Command, CommandKind, Invocation, ReadMode, Request, R
 use crate::settings::Rule;
 
 impl Driver<'_> {
-    /// Handles a client's request.
     pub(in crate::driver) fn serve_core(&mut self, request: &Request) {
         match &request.invocation {
             Invocation::Command(command) => self.serve_command(command.clone()),
@@ -86,6 +85,7 @@ impl Driver<'_> {
                 Some(result) if term == Some(pending.term) => {
                     ResponseBody::from_result(index, result)
                 }
+                // Another leader's entry, with or without a command, was applied at this index.
                 _ => ResponseBody::Overwritten,
             };
             self.respond(pending.client, pending.sequence, body);
@@ -148,6 +148,7 @@ impl Driver<'_> {
             .pending_reads
             .iter()
             .position(|pending| pending.read == read);
+        // A server that finishes a read twice, or one that it never started, breaks its contract.
         self.observer
             .on_api_used(host.id, "Server::read", position.is_some());
         let Some(position) = position else {

@@ -1,8 +1,10 @@
 //! Reconstructs states that a node has passed through within one step.
 //!
 //! A node reports only its state after a step. A leader that is a quorum by itself can do so much in
-//! one step that this hides what the checker must see. The driver then takes over an intermediate
-//! report first.
+//! one step that this hides what the checker must see. For example, it can append, commit, apply
+//! and compact an entry, which then appears in no report. The functions here build the missing
+//! report, which the driver handles before the real one. They return `None` if none is needed or it
+//! cannot be built.
 
 use crate::external::{EntryInfo, EntryKind, LogChange, NodeRole, Output, StepResult};
 use crate::host::ExternalNode;
@@ -45,16 +47,21 @@ pub(super) fn before_compaction(node: &ExternalNode, step: &StepResult) -> Optio
 
     let mut entries = Vec::new();
     for index in first..=after.snapshot_index {
-        let applied = step.outputs.iter().find_map(|output| match *output {
-            Output::Apply { index: at, command } if at == index => Some(command),
-            _ => None,
-        });
-        let kind = match applied {
-            Some(Some(command)) => EntryKind::Command(command),
+        let apply = step
+            .outputs
+            .iter()
+            .find(|output| matches!(output, Output::Apply { index: at, .. } if *at == index));
+        let kind = match apply {
+            Some(Output::Apply {
+                command: Some(command),
+                ..
+            }) => EntryKind::Command(*command),
+            // The step has changed the membership, which is attributed to its first new entry.
             _ if index == first && after.membership != node.status.membership => {
                 EntryKind::Membership(after.membership.clone().map(Box::new))
             }
-            Some(None) => EntryKind::Noop,
+            // The entry was applied without a command.
+            Some(_) => EntryKind::Noop,
             // A new leader need not apply its no-op entry.
             None if index == first && node.status.role != NodeRole::Leader => EntryKind::Noop,
             // Nothing shows that this entry ever existed, so the checker will reject the snapshot.

@@ -20,7 +20,7 @@ use crate::event::AbortReason;
 use crate::external::{
     Input, NodeError, NodeErrorKind, Output, Setup, Stall, StalledThread, StepResult, Tape,
 };
-use crate::host::external_node::{LogDelta, MAX_NUMBER, adapter_error, server_id};
+use crate::host::external_node::{LogDelta, MAX_NUMBER, SnapshotChange, adapter_error, server_id};
 use crate::host::{
     ExternalCluster, ExternalNode, HeldStep, QueuedInput, ReportedLog, SimNode, host_index,
 };
@@ -32,7 +32,7 @@ use crate::rng::Purpose;
 /// buffer would.
 const INBOX_CAPACITY: usize = 128;
 
-/// The maximum number of outputs in one step.
+/// The number of outputs in one step beyond which the adapter is considered faulty.
 const MAX_OUTPUTS: usize = 100_000;
 
 impl Driver<'_> {
@@ -103,6 +103,7 @@ impl Driver<'_> {
         node.snapshot = None;
         let before_election = intermediate::before_election(&result);
         let recovered = before_election.as_ref().unwrap_or(&result);
+        // A node that reports no status is shown as a follower in term 0.
         let status = recovered.status.clone().unwrap_or_default();
         node.update(Some(&status), recovered.log.as_ref(), cluster, servers)?;
         if is_bootstrap && !is_initial_voter && node.configuration.is_voter(id) {
@@ -111,6 +112,7 @@ impl Driver<'_> {
             ));
         }
 
+        // Mark the recovered state as a report that the observer has yet to see.
         node.io.unchecked.get_or_insert_default();
         self.observer.on_external_start(node, is_bootstrap);
         self.adopt_recovered_state();
@@ -174,12 +176,10 @@ impl Driver<'_> {
         });
     }
 
-    /// Returns whether a node's inbox has no room for another message.
     pub(super) fn is_inbox_full(&mut self) -> bool {
         self.external_node().io.inbox.len() >= INBOX_CAPACITY
     }
 
-    /// Handles a message from another external node, unless it overflows the inbox.
     pub(crate) fn deliver_external(&mut self, from: ServerId, sent: &ExternalMessage) {
         // A connection makes the sender wait instead of dropping a message.
         if self.is_inbox_full() && !sent.is_ordered {
@@ -207,7 +207,8 @@ impl Driver<'_> {
         self.drain_external();
     }
 
-    /// Asks an external node to pause its threads, or to stop that. Returns whether it was asked.
+    /// Asks an external node to pause its threads. A duration of 0 withdraws the previous request.
+    /// Returns whether the node was asked.
     pub(crate) fn stall(&mut self, stall: Stall) -> bool {
         let host = &self.hosts[self.index];
         let may_stall = host.node.external().is_some_and(|node| node.io.may_stall);
@@ -232,7 +233,7 @@ impl Driver<'_> {
     pub(super) fn resume_after_sync(&mut self) {
         let event = self.cx.events;
         let io = &mut self.external_node().io;
-        // Only the last input is unfinished.
+        // The input that blocked is the last one. Carry it over to the inputs of this event.
         io.inputs.drain(..io.inputs.len().saturating_sub(1));
         io.inputs_event = event;
 
@@ -255,7 +256,9 @@ impl Driver<'_> {
             self.cx.abort_reason = Some(match error.kind {
                 NodeErrorKind::Panic => AbortReason::Panicked { server },
                 NodeErrorKind::NotRecorded => AbortReason::EndOfRecording,
-                _ => AbortReason::AdapterFailed { server },
+                NodeErrorKind::Adapter | NodeErrorKind::Nondeterminism | NodeErrorKind::Process => {
+                    AbortReason::AdapterFailed { server }
+                }
             });
             self.cluster_mut().error = Some(error);
         }
@@ -272,7 +275,6 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// Runs one step of the node, from its input to its outputs.
     fn step_external(&mut self, queued: QueuedInput) -> Result<(), NodeError> {
         let id = self.id();
         let trigger = Trigger::of(&queued.input, queued.info);
@@ -302,7 +304,8 @@ impl Driver<'_> {
 
         if self.is_durable_without_sync(trigger, &result) {
             self.assume_durable();
-        } else if matches!(trigger, Trigger::Flushed) && delta.snapshot_kept_log.is_some() {
+        } else if matches!(trigger, Trigger::Flushed) && delta.snapshot != SnapshotChange::Unchanged
+        {
             self.assume_snapshot_durable();
         }
 
@@ -349,9 +352,9 @@ impl Driver<'_> {
         )?;
 
         // A snapshot that replaces the log changes everything from its own index on.
-        let first = match delta.snapshot_kept_log {
-            Some(false) => Some(node.log.base().index),
-            _ => delta.first,
+        let first = match delta.snapshot {
+            SnapshotChange::DroppedLog => Some(node.log.base().index),
+            SnapshotChange::Unchanged | SnapshotChange::KeptLog => delta.first,
         };
         let earliest = |known: Option<Index>| known.into_iter().chain(first).min();
         let unchecked = node.io.unchecked.get_or_insert_default();
@@ -417,7 +420,8 @@ impl Driver<'_> {
 
         self.finish_step();
 
-        // An intermediate report has left out the step's snapshot.
+        // If the snapshots differ, the driver has only taken the report from
+        // `intermediate::before_compaction`. The outputs are done, so the real one can follow.
         if let Some(status) = &result.status
             && status.snapshot_index != self.external_node().status.snapshot_index
         {
@@ -494,9 +498,10 @@ impl Driver<'_> {
 
     /// Passes the node's latest report to the observer, unless it has seen it.
     ///
-    /// This happens as late as possible. A single voter can become leader and append entries before
-    /// its term is durable. If it then crashes before anything has left it, it may rightly reuse
-    /// that term.
+    /// Call this before an effect of the node becomes visible, such as a message, an applied entry
+    /// or a durable write, but no earlier than necessary. A single voter can become leader and
+    /// append entries before its term is durable. If it crashes without any visible effect, it may
+    /// rightly reuse that term.
     pub(super) fn show_observer(&mut self) {
         let node = self.hosts[self.index].node.external_mut();
         if let Some(report) = node.io.unchecked.take() {
@@ -510,7 +515,8 @@ impl Driver<'_> {
         host.is_leader() && host.node.term() > host.disk.hard_state().term
     }
 
-    /// Lets the observer finish with the step, unless a tentative leader's report must still wait.
+    /// Lets the observer finish with the step, unless the report must still be withheld from it
+    /// (see [`Driver::show_observer`]).
     fn finish_step(&mut self) {
         if !self.is_tentative_leader() {
             self.show_observer();

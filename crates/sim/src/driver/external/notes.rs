@@ -10,9 +10,9 @@ use raftworks_core::{
 
 use crate::external::{Input, MessageInfo, Opaque};
 use crate::host::ExternalNode;
-use crate::host::external_node::LogDelta;
+use crate::host::external_node::{LogDelta, SnapshotChange};
 
-/// The part of a node's state that the notes compare with.
+/// A node's state before a step, to be compared with its state afterward.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Before {
     role: Role,
@@ -28,6 +28,7 @@ pub(super) struct Before {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Trigger {
     Timer,
+    /// An action has expired the election timer early.
     ForcedTimeout,
     Message(ServerId, MessageInfo),
     Compact,
@@ -154,7 +155,6 @@ impl Before {
         }
     }
 
-    /// Notes the new term or lost role of a node that is now a follower.
     fn step_down_notes(&self, node: &ExternalNode, trigger: Trigger, note: &mut impl FnMut(Note)) {
         if node.term > self.term
             && let Some(from) = trigger.sender()
@@ -209,16 +209,18 @@ impl Before {
 }
 
 fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut impl FnMut(Note)) {
-    if let Some(kept_log) = delta.snapshot_kept_log {
+    if delta.snapshot != SnapshotChange::Unchanged {
+        let kept_log = delta.snapshot == SnapshotChange::KeptLog;
         let last = node.log.base();
         let compacted_to = last.index;
         match trigger {
             Trigger::Compact => note(Note::SnapshotTaken { last, compacted_to }),
-            // A library may also compact its own log while it handles any other message.
             Trigger::Message(_, MessageInfo::InstallSnapshot { .. }) => {
                 note(Note::SnapshotInstalled { last, kept_log });
             }
+            // A library may compact its own log while it handles a message, but that keeps the log.
             Trigger::Message(..) if !kept_log => note(Note::SnapshotInstalled { last, kept_log }),
+            // Nothing shows whether the node took this snapshot or received it.
             _ => {}
         }
     }

@@ -104,6 +104,7 @@ impl Driver<'_> {
         let node = self.external_node();
         let proposal = node.io.proposals.remove(&number);
         let Some(request) = proposal.or_else(|| node.io.reads.remove(&number)) else {
+            // No client is waiting for this number, so there is nobody to tell.
             return;
         };
 
@@ -128,7 +129,6 @@ impl Driver<'_> {
         }
     }
 
-    /// Responds to the confirmed reads for which the state machine is recent enough.
     fn answer_reads(&mut self) {
         let node = self.external_node();
         if node.io.reads.is_empty() {
@@ -244,7 +244,6 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// Returns whether the node's entry at `index` is known to have a command.
     fn is_known_command(&mut self, index: Index) -> bool {
         let node = self.external_node();
         if let Some(entry) = node.log.get(index) {
@@ -292,14 +291,14 @@ impl Driver<'_> {
         }
     }
 
-    /// Applies the no-op entries at the end of a snapshot up to `last`, unless they were
-    /// applied on behalf of its taker.
+    /// Handles a snapshot that ends at `last`, beyond the entries that any server has applied. That
+    /// is legitimate if the remaining entries are no-ops, which are then applied here.
     fn apply_compacted_no_ops(&mut self, last: u64) -> Result<(), NodeError> {
         let cluster = self.cluster();
         let known = cluster.applied.len() as u64;
 
-        // Without a log, an entry that no server has applied counts as skipped. If it has a
-        // command, the snapshot lacks that, and the next server to apply it shows the difference.
+        // If logs are not reported, assume that they are no-ops. If one has a command after all,
+        // the next server to apply that command disagrees with this one.
         let is_no_op = |index| {
             !cluster.capabilities.reports_log || cluster.compacted_no_ops.contains(&Index(index))
         };
@@ -326,14 +325,16 @@ impl Driver<'_> {
             Some(Payload::Configuration(_)) => {
                 cluster.capabilities.membership != MembershipModel::OnApply
             }
-            Some(_) => true,
+            Some(Payload::Noop) => true,
             None if cluster.compacted_no_ops.contains(&index) => true,
             // Without the log, go by the first server that applied this index.
-            None => cluster.applied.get(index.0 as usize - 1) == Some(&None),
+            None => cluster
+                .applied
+                .get(index.0 as usize - 1)
+                .is_some_and(Option::is_none),
         }
     }
 
-    /// Applies one entry to the host's state machine. Returns the result of its command, if any.
     fn apply_entry(&mut self, index: Index, command: Option<Command>) -> Option<CommandResult> {
         let cluster = self.external.as_mut().expect("the nodes are external");
 
@@ -466,6 +467,7 @@ impl Driver<'_> {
             NodeInput::ChangeMembership(change) => change_for(node, &change)
                 .map(Input::ChangeMembership)
                 .map_err(AdminRefusal::Change),
+            // The other requests are specific to the core.
             _ => return NodeReply::Ignored,
         };
         let input = match checked {
@@ -515,9 +517,9 @@ fn includes(change: &Change, server: ServerId) -> bool {
     }
 }
 
-/// Adds a pending request, forgetting the oldest one if there are too many.
 fn remember(requests: &mut BTreeMap<u64, PendingRequest>, number: u64, request: PendingRequest) {
     if requests.len() >= MAX_PENDING_REQUESTS {
+        // Numbers rise, so the first request is the oldest.
         requests.pop_first();
     }
     requests.insert(number, request);

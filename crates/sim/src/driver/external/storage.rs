@@ -18,21 +18,22 @@ use crate::host::external_node::adapter_error;
 use crate::host::{PendingWrite, RecordWrite};
 use crate::rng::Purpose;
 
-/// The latency factor of a write that takes its usual time.
 const NO_SLOWDOWN: u64 = 1;
 
 impl Driver<'_> {
     /// Starts making a node's records durable. `token` is that of a flush, or `None` for a sync.
     pub(super) fn begin_sync(&mut self, token: Option<u64>) {
-        let mut write = self.unsynced_state();
-
         let unsynced = &mut self.external_node().io.unsynced;
         let records = std::mem::take(&mut unsynced.records);
         unsynced.count += 1;
+        let id = WriteId(unsynced.count);
 
-        write.id = WriteId(unsynced.count);
-        write.records = Some(Box::new(RecordWrite { records, token }));
-        write.done_at = self.write_done_at(write.id, NO_SLOWDOWN);
+        let write = PendingWrite {
+            id,
+            done_at: self.write_done_at(id, NO_SLOWDOWN),
+            records: Some(Box::new(RecordWrite { records, token })),
+            ..self.take_unsynced_state()
+        };
         self.hosts[self.index].disk.begin(write);
     }
 
@@ -99,6 +100,7 @@ impl Driver<'_> {
 
     /// Keeps a random prefix of the oldest records that are not durable.
     fn tear_records(&mut self) {
+        // A leader whose term is not durable may reuse it after the crash, so it stays unreported.
         if !self.is_tentative_leader() {
             self.show_observer();
         }
@@ -119,8 +121,9 @@ impl Driver<'_> {
 
     /// Returns whether the state after this step counts as durable without a sync.
     ///
-    /// Memory counts as disk for a node without persistence. Other nodes may change their state
-    /// only once the write for that change has been flushed.
+    /// That is so for a node without persistence, whose memory counts as its disk. It is also so
+    /// after a completed flush if the node writes nothing new, because some libraries update their
+    /// state only once it is on the disk. In both cases, no write may be pending.
     pub(super) fn is_durable_without_sync(
         &mut self,
         trigger: Trigger,
@@ -139,7 +142,7 @@ impl Driver<'_> {
 
     /// Treats the node's current state as durable. The disk must be idle.
     pub(super) fn assume_durable(&mut self) {
-        let write = self.unsynced_state();
+        let write = self.take_unsynced_state();
         self.hosts[self.index].disk.begin(write);
         self.complete_external_write();
     }
@@ -155,12 +158,14 @@ impl Driver<'_> {
     /// Replaces the assumed contents of the disk with the state that the node has recovered.
     pub(super) fn adopt_recovered_state(&mut self) {
         self.hosts[self.index].disk.forget_raft_state();
+        // Mark the whole log as changed, so that it is written again.
         self.external_node().io.unsynced.first = Some(Index::ZERO);
         self.assume_durable();
     }
 
-    /// Returns a write of everything that has changed since the last call.
-    fn unsynced_state(&mut self) -> PendingWrite {
+    /// Returns an immediate write, without records, of the hard state and of the changes to the log
+    /// and snapshot. Those changes then no longer count as unsynced.
+    fn take_unsynced_state(&mut self) -> PendingWrite {
         let node = self.hosts[self.index].node.external_mut();
         let base = node.log.base().index;
         let last = node.log.last().index;

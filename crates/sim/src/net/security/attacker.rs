@@ -42,9 +42,9 @@ pub(crate) struct TransportSecurity {
     stolen: BTreeMap<ServerId, u32>,
     /// The number of messages and membership changes that the attacker has injected.
     injected: u32,
-    /// The number of commands that the attacker has read. `commands_hidden` counts those that were
-    /// encrypted.
+    /// The number of commands that the attacker has read on tapped links.
     commands_read: u64,
+    /// The number of commands on tapped links that encryption has kept from the attacker.
     commands_hidden: u64,
 }
 
@@ -53,7 +53,9 @@ pub(crate) struct TransportSecurity {
 struct Tap {
     /// Whether the attacker is eavesdropping, as opposed to only tampering.
     eavesdropping: bool,
+    /// The latest message of each kind, ready to be replayed.
     captured: BTreeMap<MessageKind, CapturedMessage>,
+    /// The false content to write into passing messages, at most one per kind.
     forgeries: Vec<(MessageKind, Forgery)>,
 }
 
@@ -110,16 +112,18 @@ impl Network {
             changed |= match attack {
                 Attack::Replay(message) => self.replay(cx, hosts, message.kind, ends, None),
                 Attack::Redirect { message, .. } => {
-                    let targets = groups.get(2).into_iter().flatten();
-                    targets.fold(false, |changed, &to| {
-                        self.replay(cx, hosts, message.kind, ends, Some(to)) | changed
-                    })
+                    let mut redirected = false;
+                    for &to in groups.get(2).into_iter().flatten() {
+                        redirected |= self.replay(cx, hosts, message.kind, ends, Some(to));
+                    }
+                    redirected
                 }
                 Attack::Forge { message, forgery } => {
                     self.forge(cx, hosts, message.kind, ends, forgery)
                 }
                 Attack::Hold(message) => self.hold_latest(cx, message.kind, ends),
                 Attack::Release(message) => self.release_oldest(cx, message.kind, ends),
+                // `attack` handles the other attacks itself.
                 _ => false,
             };
         }
@@ -194,9 +198,14 @@ impl Network {
         security.intercept(in_flight, ends, protection);
     }
 
-    /// Returns the reason why the receiver rejects an arriving message, or `None` if it accepts it.
+    /// Passes an arriving message through the receiver's defenses. Returns the reason for rejecting
+    /// it, or `None` if it is accepted.
+    ///
+    /// Accepting a message uses up its sequence number and a share of the rate limit. Rejecting one
+    /// uses up neither, so a rejected message can be verified again.
     #[inline]
-    pub(crate) fn rejection_reason(&mut self, cx: &Context, slot: u32) -> Option<LossReason> {
+    pub(crate) fn verify_arrival(&mut self, cx: &Context, slot: u32) -> Option<LossReason> {
+        // Most runs have no defenses, so only this check is inlined.
         self.security.as_ref()?;
         self.verify_message(cx, slot)
     }
@@ -279,7 +288,8 @@ impl Network {
         self.inject_message(cx, hosts, message, seal, Tampering::Forged)
     }
 
-    /// Puts an attacker's message on its link, without passing it through any tap.
+    /// Puts an attacker's message on its link, without passing it through any tap. Returns
+    /// whether it was sent, which includes a message that a full link drops.
     fn inject_message(
         &mut self,
         cx: &mut Context,
@@ -337,7 +347,6 @@ impl Network {
         oldest.is_some_and(|slot| self.release_message(cx, slot))
     }
 
-    /// Returns each message of this kind on this link that is set to arrive, with its slot.
     fn matching_messages(
         &self,
         kind: MessageKind,
@@ -370,8 +379,7 @@ impl TransportSecurity {
         self.injected > 0 || self.taps.values().any(|tap| !tap.forgeries.is_empty())
     }
 
-    /// Starts eavesdropping on the links from the first of `groups` to the second. Returns whether
-    /// that is new for any of them.
+    /// Returns whether the attacker was not yet eavesdropping on one of the links.
     fn eavesdrop(&mut self, groups: &[Vec<ServerId>]) -> bool {
         let mut changed = false;
         for ends in server_pairs(groups) {
@@ -382,8 +390,6 @@ impl TransportSecurity {
         changed
     }
 
-    /// Applies `forgery` to future messages of this kind from the first of `groups` to the second,
-    /// replacing any earlier forgery for them.
     fn start_altering(&mut self, groups: &[Vec<ServerId>], kind: MessageKind, forgery: &Forgery) {
         for ends in server_pairs(groups) {
             let forgeries = &mut self.taps.entry(ends).or_default().forgeries;
@@ -392,7 +398,7 @@ impl TransportSecurity {
         }
     }
 
-    /// Steals the current keys of the servers in `groups`. Returns whether the attacker lacked any.
+    /// Returns whether the attacker lacked the current keys of one of the servers.
     fn steal_keys(&mut self, groups: &[Vec<ServerId>]) -> bool {
         let generation = self.channels.generation;
         let mut changed = false;
@@ -402,7 +408,6 @@ impl TransportSecurity {
         changed
     }
 
-    /// Lets the attacker read, capture and alter a Raft message, if its link is tapped.
     fn intercept(
         &mut self,
         in_flight: &mut InFlightMessage,
@@ -444,7 +449,6 @@ impl TransportSecurity {
         }
     }
 
-    /// Returns whether the attacker has this server's current keys.
     fn attacker_has_keys(&self, server: ServerId) -> bool {
         self.stolen.get(&server) == Some(&self.channels.generation)
     }

@@ -22,6 +22,7 @@ const KEY_GRACE_PERIOD_US: u64 = 100_000;
 pub(crate) struct SecureChannels {
     /// Current key generation, which equals the number of rotations so far.
     pub(crate) generation: u32,
+    /// The time of the last rotation, at which the grace period of the previous keys began.
     rotated_at: Time,
     links: BTreeMap<(ServerId, ServerId), ChannelState>,
 }
@@ -71,7 +72,7 @@ impl ChannelState {
     /// one was available.
     ///
     /// Heartbeats need no separate allowance, because every message from a leader acts as one.
-    fn within_rate_limit(&mut self, rate_limit: u64, now: Time) -> bool {
+    fn try_take_token(&mut self, rate_limit: u64, now: Time) -> bool {
         let interval_us = 1_000_000 / rate_limit.max(1);
         let used_until = self.used_until.max(now).after_us(interval_us);
         let allowed = used_until.0 <= now.0 + BURST_US.max(interval_us);
@@ -125,12 +126,13 @@ impl SecureChannels {
         let link = self.links.entry(endpoints).or_default();
         let mut updated = *link;
         if protection >= Protection::AntiReplay
-            && !seal.is_some_and(|seal| updated.accept_sequence(seal.sequence))
+            && let Some(seal) = seal
+            && !updated.accept_sequence(seal.sequence)
         {
             return Some(LossReason::Replayed);
         }
         if let Some(rate_limit) = policy.rate_limit
-            && !updated.within_rate_limit(rate_limit, now)
+            && !updated.try_take_token(rate_limit, now)
         {
             return Some(LossReason::RateLimited);
         }
@@ -160,37 +162,47 @@ mod tests {
     #[test]
     fn sequence_number_is_accepted_once() {
         let mut channel = ChannelState::default();
-        let accepted: Vec<bool> = [1, 2, 5, 3, 5, 3, 70, 6, 5, 7, 7]
-            .map(|number| channel.accept_sequence(number))
-            .to_vec();
-        let expected = [
-            true, true, true, true, false, false, true, false, false, true, false,
+        let arrivals = [
+            (1, true),
+            (2, true),
+            (5, true),
+            (3, true),  // Late, but within the window.
+            (5, false), // Replayed.
+            (3, false), // Replayed.
+            (70, true), // The window of 64 numbers is now 7..=70.
+            (6, false), // New, but older than the window.
+            (5, false),
+            (7, true),
+            (7, false),
+            (1_000, true), // A jump that is wider than the window.
+            (1_000, false),
         ];
-        assert_eq!(accepted, expected, "6 and 5 are more than 64 behind");
-        assert!(channel.accept_sequence(1_000) && !channel.accept_sequence(1_000));
+        for (sequence, is_accepted) in arrivals {
+            assert_eq!(channel.accept_sequence(sequence), is_accepted, "{sequence}");
+        }
     }
 
-    /// Returns how many of the messages that arrive at `times` pass the rate limiter.
+    /// Returns how many of the messages that arrive at `times` pass a limit of 100 per second.
     fn count_admitted(link: &mut ChannelState, times: impl Iterator<Item = u64>) -> usize {
-        times
-            .filter(|&us| link.within_rate_limit(100, Time(us)))
-            .count()
+        let mut admitted = 0;
+        for us in times {
+            admitted += usize::from(link.try_take_token(100, Time(us)));
+        }
+        admitted
     }
 
     #[test]
     fn rate_limiter_admits_the_rate_plus_a_burst() {
         let mut link = ChannelState::default();
-        let each_ms = (0..1_000).map(|ms| ms * 1_000);
-        assert_eq!(
-            count_admitted(&mut link, each_ms),
-            109,
-            "100, and at first 10 at once"
-        );
 
-        // Unused allowance accumulates only up to the burst size.
+        // A burst of 10 passes at once, and then one message at each of 10, 20, …, 990 ms.
+        let each_ms = (0..1_000).map(|ms| ms * 1_000);
+        assert_eq!(count_admitted(&mut link, each_ms), 10 + 99);
+
+        // Even after a minute of silence, the allowance is no more than one burst.
         assert_eq!(count_admitted(&mut link, [60_000_000; 99].into_iter()), 10);
 
         // Even the lowest rate admits one message.
-        assert!(ChannelState::default().within_rate_limit(1, Time(0)));
+        assert!(ChannelState::default().try_take_token(1, Time(0)));
     }
 }

@@ -8,7 +8,6 @@ use crate::kv::{ClientId, Command};
 use crate::message::{MessageKind, Seal};
 
 impl Forgery {
-    /// Returns the write to plant in the log, if any.
     fn payload(&self) -> Option<Payload<Command>> {
         let (key, value) = self.entry.as_ref()?;
         // No client submitted this command.
@@ -27,6 +26,7 @@ impl Forgery {
         receiver: &SimNode,
     ) -> Message<Command> {
         let last = receiver.log().last();
+        // A vote request needs a new term, because the receiver may have voted in its current one.
         let term = self.term.unwrap_or(match kind {
             MessageKind::RequestVote => Term(receiver.term().0 + 1),
             _ => receiver.term(),
@@ -52,6 +52,7 @@ impl Forgery {
                 round: Round(u64::MAX),
             },
             MessageKind::TimeoutNow => Body::TimeoutNow,
+            // `AppendEntries` is the only one of the `FORGEABLE_KINDS` that remains.
             _ => self.forge_append(term, receiver),
         };
 
@@ -107,6 +108,7 @@ impl Forgery {
             Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
                 *granted = true;
             }
+            // In the other messages, only the term is altered.
             _ => {}
         }
 
