@@ -141,8 +141,8 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
     Ok(state.with_change(&UiChange::ShowRecording(player.shows_recording())))
 }
 
-/// Decodes the settings in an embed's URL. Finding a caption that they name means simulating the
-/// run, so this yields to the browser between time slices.
+/// Decodes the settings in an embed's URL. If `start` or `end` names a caption, finding it means
+/// simulating the run, so this yields to the browser between time slices.
 async fn decode_embed_settings() -> Result<EmbedSettings, String> {
     let fragment = platform::fragment();
     let mut slice_start_ms = platform::now_ms();
@@ -158,8 +158,8 @@ async fn decode_embed_settings() -> Result<EmbedSettings, String> {
         .map_err(|error| share_link::errors::invalid_embed_notice(&error))
 }
 
-/// Brings the first screen to where its placeholder is: the animation that played, and took the
-/// user's taps, while the application loaded.
+/// While the application loads, a placeholder animation stands in for the first screen and records
+/// the user's taps. Advances the run by the time that has passed, and then applies those taps.
 fn continue_placeholder(player: &Player) {
     if let Some(elapsed_ms) = platform::placeholder_elapsed_ms() {
         player.catch_up(elapsed_ms);

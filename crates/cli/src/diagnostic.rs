@@ -30,7 +30,6 @@ pub(crate) struct Diagnostic<'a> {
 }
 
 impl Diagnostic<'_> {
-    /// Formats the error.
     pub(crate) fn render(&self) -> String {
         let source: String = self.source.chars().map(printable).collect();
         let byte_offset = |chars| {
@@ -88,7 +87,8 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
     let found = error.found.as_deref();
     let expected = format!("expected {}", error.expected);
 
-    // Without a close match, the word may be a known one in the wrong place.
+    // Call the word "unknown" only if it looks like a typo. Without a suggestion, it may be a valid
+    // word in the wrong place.
     let noun = if error.suggestion.is_some() {
         noun(&error.expected)
     } else {
@@ -100,6 +100,8 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
         (None, _) => "unexpected end of line".to_owned(),
     };
 
+    // A suggestion takes the help line. What was expected then moves next to the marker, unless
+    // the title already names it.
     let suggestion = error
         .suggestion
         .as_ref()
@@ -134,7 +136,8 @@ fn noun(expected: &Expected) -> Option<&'static str> {
     }
 }
 
-/// Replaces a character that would be escaped with a single one, so that columns stay correct.
+/// Replaces a newline, or a character that terminal output would escape, with U+FFFD. An escape
+/// sequence is several characters long and would shift the marker.
 fn printable(c: char) -> char {
     let mut buffer = [0; 4];
     let text = &*c.encode_utf8(&mut buffer);

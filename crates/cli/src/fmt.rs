@@ -30,7 +30,9 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
         &arguments.files
     };
 
-    if arguments.check || !files.contains(&stdin[0]) {
+    // Standard input cannot be rewritten in place, so its formatted text goes to standard output.
+    let prints_text = !arguments.check && files.contains(&stdin[0]);
+    if !prints_text {
         return format_files(files, arguments.check);
     }
     if files.len() > 1 {
@@ -42,7 +44,6 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
     Ok(SUCCESS)
 }
 
-/// Formats each file, or only checks it if `check` is set, and prints the verdict.
 fn format_files(files: &[PathBuf], check: bool) -> Result<u8, String> {
     let verb = if check {
         "would reformat"
@@ -102,7 +103,7 @@ fn formatted(path: &Path, text: &str) -> Result<String, String> {
             .iter()
             .map(|error| input::format_parse_error(path, text, error))
             .collect();
-        // The caller prints the first prefix.
+        // `output::error` adds the `error: ` before the first message.
         messages.join("\n\nerror: ")
     })
 }

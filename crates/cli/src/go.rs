@@ -50,6 +50,17 @@ enum Part {
     D,
 }
 
+impl Part {
+    fn number(self) -> u8 {
+        match self {
+            Part::A => 1,
+            Part::B => 2,
+            Part::C => 3,
+            Part::D => 4,
+        }
+    }
+}
+
 fn parse_field(text: &str) -> Result<String, String> {
     let is_name = |name: &str| {
         !name.is_empty()
@@ -58,7 +69,7 @@ fn parse_field(text: &str) -> Result<String, String> {
                 .all(|c| c.is_alphanumeric() || "._:-".contains(c))
     };
     match text.split_once('=') {
-        // The lab's driver knows the roles.
+        // The role is checked later, by the Go code that drives the lab.
         Some((role, name)) if is_name(role) && is_name(name) => Ok(text.to_owned()),
         _ => Err("expected ROLE=NAME, such as log=entries".to_owned()),
     }
@@ -67,7 +78,7 @@ fn parse_field(text: &str) -> Result<String, String> {
 impl LabArguments {
     fn options(&self) -> LabOptions {
         LabOptions {
-            parts: self.part.map(|part| part as u8 + 1),
+            parts: self.part.map(Part::number),
             fields: self.fields.clone(),
             public_api: self.public_api,
         }
@@ -153,7 +164,13 @@ impl TestArguments {
     }
 }
 
-/// A test that did not pass with one seed.
+/// The reason why `go test` skips its remaining runs.
+enum Stop {
+    Failed(FailedTest),
+    /// A test could not be run, or its output could not be printed.
+    Error(String),
+}
+
 struct FailedTest {
     seed: u64,
     test: String,
@@ -161,6 +178,7 @@ struct FailedTest {
 }
 
 pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
+    // For this command, clap stores the required PACKAGE as the only word of `command`.
     let package = PathBuf::from(&arguments.fuzz.program.command[0]);
     let mut result = fuzz_package(&package, &mut arguments);
 
@@ -175,6 +193,7 @@ pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     result.map_err(raftworks_go::with_advice)
 }
 
+/// Builds `package`, points `arguments.fuzz` at the resulting program, and runs `raftworks fuzz`.
 fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, String> {
     let program = build_program(package, &arguments.lab)?;
     let description = program.describe()?;
@@ -190,7 +209,8 @@ fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, Str
 pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
     let program = build_program(&arguments.package, &arguments.lab)?;
 
-    // A wrong name would otherwise show only when the program runs.
+    // `describe` checks the names in `--field`. A wrong name would otherwise show only when the
+    // program runs.
     if !arguments.lab.fields.is_empty() {
         program.describe()?;
     }
@@ -253,26 +273,38 @@ pub(crate) fn test(arguments: &TestArguments) -> Result<u8, String> {
 
     let start = Instant::now();
     let mut virtual_time = Duration::ZERO;
-    let mut failure = Ok(None);
+    let mut stop = None;
     let searched = pool.run(jobs, run, |(seed, test), result| {
         bar.inc(1);
-        failure = result.and_then(|result| {
-            virtual_time += result.virtual_time;
-            if arguments.seed.is_some() {
-                bar.suspend(|| print(&result.output))?;
+        let result = match result {
+            Ok(result) => result,
+            Err(error) => {
+                stop = Some(Stop::Error(error));
+                return ControlFlow::Break(());
             }
-            Ok((!result.has_passed).then_some(FailedTest { seed, test, result }))
-        });
-        match failure {
-            Ok(None) => ControlFlow::Continue(()),
-            _ => ControlFlow::Break(()),
+        };
+
+        virtual_time += result.virtual_time;
+        if arguments.seed.is_some()
+            && let Err(error) = bar.suspend(|| print(&result.output))
+        {
+            stop = Some(Stop::Error(error));
+            return ControlFlow::Break(());
         }
+
+        if !result.has_passed {
+            stop = Some(Stop::Failed(FailedTest { seed, test, result }));
+            return ControlFlow::Break(());
+        }
+        ControlFlow::Continue(())
     });
     bar.finish_and_clear();
 
     searched.map_err(|hang| hang.to_string())?;
-    if let Some(failed) = failure? {
-        return report_failure(arguments, &failed);
+    match stop {
+        Some(Stop::Error(error)) => return Err(error),
+        Some(Stop::Failed(failed)) => return report_failure(arguments, &failed),
+        None => {}
     }
 
     let summary = format!(

@@ -126,7 +126,7 @@ pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
         PROTECTIONS
             .into_iter()
             .find(|protection| protection.name() == name)
-            .unwrap_or_default()
+            .expect("clap accepts only the listed names")
     })
 }
 

@@ -9,15 +9,14 @@ use serde_json::Value;
 use crate::diagnostic::Diagnostic;
 use crate::input::{self, STANDARD_INPUT, io_error};
 
-/// Maximum line length in bytes.
 const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// Reads a file line by line, as JSON.
 pub(crate) struct LineReader {
     name: String,
     file: BufReader<Box<dyn Read>>,
+    /// The number of `last_line`, starting at 1.
     line_number: u64,
-    /// The line that was read last, with its newline if it has one.
+    /// The line that was read last, with its newline if it has one. Errors quote it.
     last_line: Vec<u8>,
 }
 
@@ -40,7 +39,8 @@ impl LineReader {
     /// Decodes the next line. A truncated last line counts as the end of the file.
     pub(crate) fn next_ignoring_truncation(&mut self) -> Result<Option<Value>, String> {
         let next = self.next();
-        if next.is_err() && self.last_line.last().is_some_and(|byte| *byte != b'\n') {
+        let lacks_newline = self.last_line.last().is_some_and(|byte| *byte != b'\n');
+        if next.is_err() && lacks_newline {
             return Ok(None);
         }
         next
@@ -48,33 +48,34 @@ impl LineReader {
 
     /// Decodes the next line that is not blank.
     fn next(&mut self) -> Result<Option<Value>, String> {
-        while let Some(bytes) = self.next_bytes()? {
-            if bytes.trim_ascii().is_empty() {
+        while self.advance()? {
+            if self.last_line.trim_ascii().is_empty() {
                 continue;
             }
-            return serde_json::from_slice(&bytes)
+            return serde_json::from_slice(&self.last_line)
                 .map(Some)
                 .map_err(|error| self.syntax_error(&error));
         }
         Ok(None)
     }
 
-    /// Reads the next line. Fails if it exceeds the length limit.
-    fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
+    /// Reads the next line into `last_line`, or returns false at the end of the file. Fails if the
+    /// line exceeds the length limit.
+    fn advance(&mut self) -> Result<bool, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
         line.read_until(b'\n', &mut bytes)
             .map_err(|error| format!("cannot read {}: {error}", self.name))?;
         if bytes.is_empty() {
-            return Ok(None);
+            return Ok(false);
         }
 
         self.line_number += 1;
-        self.last_line.clone_from(&bytes);
-        if bytes.len() > MAX_LINE_BYTES {
+        self.last_line = bytes;
+        if self.last_line.len() > MAX_LINE_BYTES {
             return Err(self.error("the line is longer than 1 MiB"));
         }
-        Ok(Some(bytes))
+        Ok(true)
     }
 
     /// Formats an error about the line that was read last.
@@ -83,7 +84,8 @@ impl LineReader {
     }
 
     fn syntax_error(&self, error: &serde_json::Error) -> String {
-        // serde_json appends the position, and reports column 0 after the newline.
+        // serde_json appends the position to its message, and the marker replaces that. Columns
+        // start at 1; column 0 means that the error is past the newline.
         let message = error.to_string();
         let (reason, _) = message.rsplit_once(" at line ").unwrap_or((&message, ""));
         let byte = error
@@ -144,7 +146,6 @@ fn repair_end(path: &Path, file: &mut File) -> io::Result<()> {
     }
 }
 
-/// Writes a JSON Lines file.
 pub(crate) struct LineWriter {
     path: PathBuf,
     file: File,

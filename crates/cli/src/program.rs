@@ -85,7 +85,8 @@ impl ProgramArguments {
             return Err(reason.to_owned());
         }
 
-        // The command that reproduces a failure knows the lab only by its handshake.
+        // Recognize a Go lab by its handshake rather than by `is_lab`. Only `go fuzz` sets that
+        // field, but the lab's failures are reproduced with `raftworks run`.
         let implementation = harness.implementation();
         if implementation
             .name()
@@ -214,8 +215,8 @@ pub(crate) fn source_name(harness: &Harness) -> String {
     )
 }
 
-/// Confirms, shrinks and saves the failure of `trial`. If its scenario `is_random`, a later seed may
-/// replace one that does not shrink well.
+/// Confirms, shrinks and saves the failure of `trial`. If its scenario `is_random` and does not
+/// shrink well, the report may use a later seed instead.
 pub(crate) fn explain(harness: &Harness, trial: &Trial, is_random: bool) -> Report {
     if is_random {
         harness.explain_seed(trial)

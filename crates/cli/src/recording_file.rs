@@ -77,6 +77,7 @@ fn format_error(name: &str, text: &str, error: &RecordingError) -> String {
     };
 
     let source = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
+    // `column` counts bytes from 1, but the marker's offset counts characters.
     let before = source.char_indices().take_while(|(at, _)| at + 1 < *column);
     let diagnostic = Diagnostic {
         title: &format!("invalid recording: {message}"),

@@ -83,7 +83,6 @@ enum Theme {
     Dark,
 }
 
-/// Parses the name of an SVG file.
 pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     let path = PathBuf::from(name);
     if !path
@@ -96,6 +95,8 @@ pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
 }
 
 /// Returns the first and last time to render. They are equal for a still image.
+///
+/// Searching for a caption advances `run`, so the caller must seek to the first time afterward.
 fn time_range(
     run: &mut Run,
     arguments: &RenderArguments,

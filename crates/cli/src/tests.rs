@@ -18,7 +18,8 @@ fn subcommands(name: &str, command: &Command) -> Vec<(String, Command)> {
 /// Splits a command line like a shell would, and drops redirections.
 fn split(line: &str) -> Vec<&str> {
     let words = line.split('"').enumerate().flat_map(|(index, part)| {
-        if index % 2 == 1 {
+        let is_quoted = index % 2 == 1;
+        if is_quoted {
             vec![part]
         } else {
             part.split_whitespace().collect()

@@ -120,13 +120,13 @@ fn parse(source: &str) -> Result<Vec<Message<String>>, String> {
         match entry {
             Entry::Message(message) => messages.push(message),
             Entry::Term(term) => return Err(format!("-{}: terms are not supported", term.id.name)),
+            // The other entries are comments. `Junk` implies a syntax error, which was returned above.
             _ => {}
         }
     }
     Ok(messages)
 }
 
-/// Lists the syntax errors in `source`, each with its line number.
 fn describe_errors(source: &str, errors: &[parser::ParserError]) -> String {
     errors
         .iter()
@@ -138,7 +138,6 @@ fn describe_errors(source: &str, errors: &[parser::ParserError]) -> String {
         .join("; ")
 }
 
-/// Returns the variables that the comment of `message` declares optional.
 fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
     message
         .comment
@@ -150,7 +149,6 @@ fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
         .collect()
 }
 
-/// Returns the source of `messages.rs`.
 fn generate(catalogs: &[Messages]) -> Result<String, String> {
     let signatures = generate_signatures(catalogs)?;
 

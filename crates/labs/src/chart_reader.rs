@@ -25,7 +25,7 @@ impl Axis {
     }
 
     fn vertical(drawing: &str) -> Axis {
-        // The label of each grid line comes before those of the other axis.
+        // The vertical axis is drawn first, so the first labels are those of the grid lines.
         let ticks: Vec<_> = elements(drawing, "line class=\"grid\"")
             .into_iter()
             .zip(elements(drawing, "text class=\"axis\""))
@@ -80,6 +80,7 @@ pub(crate) fn curves(drawing: &str) -> Vec<Vec<(f64, f64)>> {
 
 /// Returns the time at which a CDF reaches `percent`.
 pub(crate) fn time_at(curve: &[(f64, f64)], percent: f64) -> f64 {
+    // The slack of 0.1 allows for the rounding of coordinates.
     let (time, _) = curve
         .iter()
         .find(|(_, reached)| *reached > percent - 0.1)
@@ -109,7 +110,6 @@ fn elements<'a>(drawing: &'a str, start: &str) -> Vec<&'a str> {
         .collect()
 }
 
-/// Returns the text of an SVG element.
 fn content(element: &str) -> &str {
     element.split_once('>').unwrap().1
 }
@@ -119,7 +119,6 @@ fn attribute_text<'a>(element: &'a str, name: &str) -> &'a str {
     rest.split('"').next().unwrap()
 }
 
-/// Returns the number in an attribute of an SVG element.
 fn attribute(element: &str, name: &str) -> f64 {
     attribute_text(element, name).parse().unwrap()
 }

@@ -33,13 +33,11 @@ pub mod security;
 pub use gallery::{LAB_TABS, commands, restore_from_url};
 pub use parameters::LabParameters;
 
-/// Converts numbers to server IDs.
 #[cfg(test)]
 fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<raftworks_sim::ServerId> {
     ids.into_iter().map(raftworks_sim::ServerId).collect()
 }
 
-/// Parses a scenario and runs it until `until_us`.
 #[cfg(test)]
 fn run_of(text: &str, until_us: u64) -> raftworks_scenario::Run {
     let scenario = raftworks_scenario::Scenario::parse(text).unwrap();

@@ -34,7 +34,8 @@ pub fn complete(text: &str) -> Completion {
     };
 
     let keywords = completions_after(before);
-    // A name is valid wherever all selector keywords are.
+    // A name is valid wherever a selector is. The parser suggests the whole table of selectors
+    // there, so its last keyword serves as a marker.
     let last_selector = SELECTORS[SELECTORS.len() - 1].0;
     if keywords.iter().any(|word| word == last_selector) {
         for name in lines(text).filter_map(defined_name) {
@@ -51,7 +52,6 @@ pub fn complete(text: &str) -> Completion {
     }
 }
 
-/// Returns the name that the line `text` defines with `as`, if any.
 fn defined_name(text: &str) -> Option<String> {
     let line = TokenCursor::new(1, text).ok()?;
     let after_as = line

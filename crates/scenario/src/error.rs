@@ -4,7 +4,6 @@ use std::fmt;
 
 use super::expected_input::Expected;
 
-/// The longest token that an error message quotes in full.
 const MAX_QUOTED_CHARS: usize = 40;
 /// The longest prefix of a word that is compared with the keywords. Computing the edit distance
 /// takes time in proportion to the length, and no keyword is this long.
@@ -52,7 +51,6 @@ impl fmt::Display for ParseError {
 
 impl std::error::Error for ParseError {}
 
-/// Truncates `word` for use in an error message.
 pub(super) fn shorten(word: &str) -> String {
     let mut short: String = word.chars().take(MAX_QUOTED_CHARS).collect();
     if short.len() < word.len() {
@@ -77,8 +75,8 @@ const SYNONYMS: [(&str, &str); 12] = [
     ("nodes", "servers"),
 ];
 
-/// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
-/// a third of it differs.
+/// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if about
+/// a third of it or less differs.
 pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     for (synonym, keyword) in SYNONYMS {
         if synonym == found && words.contains(&keyword) {
@@ -96,6 +94,7 @@ pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     };
     let ((distance, _), word) = words.iter().map(|word| (rank(word), *word)).min()?;
 
+    // A word of fewer than three letters may still have one typo.
     let is_close = distance > 0 && distance * 3 <= word.len().max(3);
     (is_close && !found.is_empty()).then(|| word.to_owned())
 }

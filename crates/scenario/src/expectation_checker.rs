@@ -32,7 +32,7 @@ use raftworks_sim::{Client, Host, ResponseBody};
 use super::expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
-use super::scheduler::trigger_matches;
+use super::scheduler::count_matches;
 use super::{Condition, CountBound, Expectation, Scenario, TimeConstraint};
 use crate::ScenarioWorld;
 use crate::scenario_world::conditions::{evaluate, leader_host, log_terms};
@@ -69,15 +69,14 @@ pub struct ExpectationChecker {
     decisions: Vec<Option<Decision>>,
     /// Occurrences so far of the event that each expectation counts.
     counts: Vec<u32>,
+    /// The number of `None`s in `decisions`.
     undecided: usize,
 }
 
-/// The final result of an expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Decision {
     at: Time,
-    holds: bool,
-    /// Details of the failure, if it failed.
+    /// `None` if the expectation holds.
     failure: Option<ExpectationFailure>,
 }
 
@@ -109,7 +108,9 @@ impl ExpectationChecker {
             if decision.is_none() {
                 *count += count_in_latest_event(expectation, world);
                 *decision = decide(expectation, world, *count, from, until);
-                self.undecided -= usize::from(decision.is_some());
+                if decision.is_some() {
+                    self.undecided -= 1;
+                }
             }
         }
     }
@@ -127,7 +128,7 @@ impl ExpectationChecker {
                 ExpectationResult {
                     line: expectation.line,
                     text: expectation.to_string(),
-                    holds: decision.holds,
+                    holds: decision.failure.is_none(),
                     decided_at,
                     failure: decision.failure,
                 }
@@ -152,7 +153,7 @@ fn decide(
             let actual = actual_state(condition, world, count);
             failure = Some(ExpectationFailure::At(at, actual));
         }
-        Some(Decision { at, holds, failure })
+        Some(Decision { at, failure })
     };
 
     // The cluster stays as it is until the next event, so its state may cover a later time.
@@ -207,10 +208,11 @@ fn count_in_latest_event(expectation: &Expectation, world: &ScenarioWorld) -> u3
             .as_ref()
             .is_none_or(|selector| world.resolve(selector).contains(&server))
     };
-    trigger_matches(trigger, event, &matches_server).count() as u32
+    count_matches(trigger, event, matches_server) as u32
 }
 
-/// Returns whether `count` is below, within or above the range that `condition` allows.
+/// Returns whether `count` is below, within or above the range that `condition` allows. A condition
+/// that counts nothing allows any count.
 fn compare_count(condition: &Condition, count: u32) -> Ordering {
     let Condition::EventCount {
         bound,
@@ -233,11 +235,7 @@ fn compare_count(condition: &Condition, count: u32) -> Ordering {
 /// Decides an expectation that was still undecided when the run ended.
 fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -> Decision {
     let at = world.now();
-    let decided = |failure: Option<ExpectationFailure>| Decision {
-        at,
-        holds: failure.is_none(),
-        failure,
-    };
+    let decided = |failure: Option<ExpectationFailure>| Decision { at, failure };
 
     // If the run stopped before the deadline, the expectation cannot be confirmed.
     let end = expectation.timing.end();
@@ -246,6 +244,8 @@ fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -
     }
 
     let condition = &expectation.condition;
+    // Still being undecided means that `By` and `At` were never confirmed, and that `Always` and
+    // `Never` have met no counterexample.
     let holds = match expectation.timing {
         TimeConstraint::By(_) | TimeConstraint::At(_) => false,
         TimeConstraint::Always { .. } | TimeConstraint::Never { .. } => true,
@@ -295,7 +295,6 @@ fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> Act
     }
 }
 
-/// Applies `state_of` to each server that is up.
 fn server_states(
     world: &ScenarioWorld,
     state_of: &dyn Fn(&Host) -> ActualServerState,
@@ -307,7 +306,6 @@ fn server_states(
         .collect()
 }
 
-/// Describes the user's last completed request.
 fn last_response(world: &ScenarioWorld) -> ActualState {
     match world.clients().first().and_then(Client::last_completed) {
         None => ActualState::Read(None),

@@ -116,7 +116,6 @@ fn write_server(
     }
 }
 
-/// Writes `items` separated by semicolons.
 fn write_list<T>(
     f: &mut fmt::Formatter<'_>,
     items: &[T],

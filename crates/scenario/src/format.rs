@@ -30,8 +30,9 @@ pub fn format(text: &str) -> Result<String, ParseError> {
             pending_blank_line = !out.is_empty();
             continue;
         }
-        if std::mem::take(&mut pending_blank_line) {
+        if pending_blank_line {
             out.push('\n');
+            pending_blank_line = false;
         }
 
         sort_clauses(&mut tokens, &parsed);
@@ -75,9 +76,11 @@ fn sort_by_keyword(tokens: &mut [&Token<'_>], keywords: &[&'static str]) {
 
     let mut clauses: Vec<(usize, Vec<&Token<'_>>)> = Vec::new();
     for token in tail.iter().copied() {
-        match (rank(token), clauses.last_mut()) {
-            (None, Some((_, clause))) => clause.push(token),
-            (position, _) => clauses.push((position.unwrap_or_default(), vec![token])),
+        // `tail` starts with a keyword, so an argument always finds its clause.
+        if let Some(position) = rank(token) {
+            clauses.push((position, vec![token]));
+        } else if let Some((_, clause)) = clauses.last_mut() {
+            clause.push(token);
         }
     }
     clauses.sort_by_key(|(position, _)| *position);

@@ -46,8 +46,8 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
     ("value", ReplyKind::Value),
 ];
 
-/// Keywords that start a [`Fault`](raftworks_sim::Fault). `crash` also does if it specifies
-/// which writes survive.
+/// Keywords that start a [`Fault`](raftworks_sim::Fault). `crash` is not among them, because it is
+/// a `Fault` only if it specifies which writes survive.
 pub(super) const FAULT_VERBS: [&str; 16] = [
     "clog",
     "unclog",
@@ -109,7 +109,24 @@ pub(super) const CLOCK_FAULTS: [(&str, ClockFaultKind); 4] = [
     ("reset", ClockFaultKind::Reset),
 ];
 
-/// Raft options.
+/// The first word of a [`MemberChange`](raftworks_sim::MemberChange).
+#[derive(Clone, Copy)]
+pub(super) enum ChangeVerb {
+    Add,
+    Remove,
+    Reconfigure,
+    Leave,
+    Quorums,
+}
+
+pub(super) const CHANGE_VERBS: [(&str, ChangeVerb); 5] = [
+    ("add", ChangeVerb::Add),
+    ("remove", ChangeVerb::Remove),
+    ("reconfigure", ChangeVerb::Reconfigure),
+    ("leave", ChangeVerb::Leave),
+    ("quorums", ChangeVerb::Quorums),
+];
+
 pub(super) const OPTIONS: [&str; 18] = [
     "pre-vote",
     "check-quorum",
@@ -140,7 +157,6 @@ pub(super) enum BackoffKind {
     Both,
 }
 
-/// Values of the `backoff` option.
 pub(super) const BACKOFFS: [(&str, BackoffKind); 4] = [
     ("redraw", BackoffKind::Redraw),
     ("exponential", BackoffKind::Exponential),
@@ -148,17 +164,31 @@ pub(super) const BACKOFFS: [(&str, BackoffKind); 4] = [
     ("both", BackoffKind::Both),
 ];
 
+/// A [`ServerOverride`](raftworks_sim::ServerOverride) without its value.
+#[derive(Clone, Copy)]
+pub(super) enum OverrideKind {
+    ElectionTimeout,
+    Heartbeat,
+    PreVote,
+    CheckQuorum,
+    Stickiness,
+    Campaign,
+    Apply,
+    Load,
+    Rule,
+}
+
 /// Settings that can be overridden per server.
-pub(super) const OVERRIDES: [&str; 9] = [
-    "election-timeout",
-    "heartbeat",
-    "pre-vote",
-    "check-quorum",
-    "stickiness",
-    "campaign",
-    "apply",
-    "load",
-    "rule",
+pub(super) const OVERRIDES: [(&str, OverrideKind); 9] = [
+    ("election-timeout", OverrideKind::ElectionTimeout),
+    ("heartbeat", OverrideKind::Heartbeat),
+    ("pre-vote", OverrideKind::PreVote),
+    ("check-quorum", OverrideKind::CheckQuorum),
+    ("stickiness", OverrideKind::Stickiness),
+    ("campaign", OverrideKind::Campaign),
+    ("apply", OverrideKind::Apply),
+    ("load", OverrideKind::Load),
+    ("rule", OverrideKind::Rule),
 ];
 
 /// A field of a [`LinkChange`](raftworks_sim::LinkChange).
@@ -205,7 +235,6 @@ pub const CLIENT_CLAUSES: [&str; 12] = [
 /// Keywords that start a directive other than an action.
 pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
 
-/// Caption topics.
 pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
     ("writes", CaptionTopic::Writes),
     ("messages", CaptionTopic::Messages),
@@ -243,17 +272,31 @@ pub(super) const MOVES: [(&str, MoveKind); 8] = [
     ("read", MoveKind::Read),
 ];
 
+/// The first word of a [`GoalCondition`](crate::GoalCondition).
+#[derive(Clone, Copy)]
+pub(super) enum GoalKeyword {
+    When,
+    Leaders,
+    SplitVote,
+    NoLeader,
+    WriteAppended,
+    WriteRemoved,
+    Stored,
+    Replaced,
+    Violates,
+}
+
 /// Keywords that start a condition that only a goal can have.
-pub(super) const GOAL_CONDITIONS: [&str; 9] = [
-    "when",
-    "leaders",
-    "split-vote",
-    "no-leader",
-    "write-appended",
-    "write-removed",
-    "stored",
-    "replaced",
-    "violates",
+pub(super) const GOAL_CONDITIONS: [(&str, GoalKeyword); 9] = [
+    ("when", GoalKeyword::When),
+    ("leaders", GoalKeyword::Leaders),
+    ("split-vote", GoalKeyword::SplitVote),
+    ("no-leader", GoalKeyword::NoLeader),
+    ("write-appended", GoalKeyword::WriteAppended),
+    ("write-removed", GoalKeyword::WriteRemoved),
+    ("stored", GoalKeyword::Stored),
+    ("replaced", GoalKeyword::Replaced),
+    ("violates", GoalKeyword::Violates),
 ];
 
 /// Keywords that start a line.
@@ -319,16 +362,29 @@ pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
     "members",
 ];
 
+/// The first word of a [`Condition`](crate::Condition).
+#[derive(Clone, Copy)]
+pub(super) enum ConditionKeyword {
+    Leader,
+    Commit,
+    Log,
+    Term,
+    Converged,
+    Voters,
+    Joint,
+    Response,
+}
+
 /// Keywords that start a condition other than `key=value`.
-pub(super) const CONDITIONS: [&str; 8] = [
-    "leader",
-    "commit",
-    "log",
-    "term",
-    "converged",
-    "voters",
-    "joint",
-    "response",
+pub(super) const CONDITIONS: [(&str, ConditionKeyword); 8] = [
+    ("leader", ConditionKeyword::Leader),
+    ("commit", ConditionKeyword::Commit),
+    ("log", ConditionKeyword::Log),
+    ("term", ConditionKeyword::Term),
+    ("converged", ConditionKeyword::Converged),
+    ("voters", ConditionKeyword::Voters),
+    ("joint", ConditionKeyword::Joint),
+    ("response", ConditionKeyword::Response),
 ];
 
 /// Other keywords that cannot be used as names, because they may appear in the same position.

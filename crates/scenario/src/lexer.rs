@@ -3,6 +3,9 @@
 //!
 //! The cursor also collects references to names, servers and times. These are validated after all
 //! lines have been parsed.
+//!
+//! For autocompletion, the methods that try a keyword record it as a candidate if the line has
+//! ended. Parsing a partial line thus collects the keywords that could come next.
 
 use std::borrow::Cow;
 
@@ -10,7 +13,6 @@ use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, SyntaxElement};
 use super::validate::{Reference, ReferenceKind};
 
-/// A lexical token.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Token<'a> {
     /// A keyword, name or number: a run of characters without whitespace, quotes or symbols.
@@ -29,6 +31,7 @@ const SYMBOLS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 pub(super) struct TokenCursor<'a> {
     /// The line number, starting at 1.
     number: u32,
+    /// The tokens, each with the column at which it starts.
     tokens: Vec<(u32, Token<'a>)>,
     /// The index of the next token to consume.
     next: usize,
@@ -101,6 +104,7 @@ impl<'a> TokenCursor<'a> {
 
         // The text is borrowed from the line unless it contains an escape.
         let mut text: Cow<'a, str> = Cow::Borrowed("");
+        // The byte offset of the first character that is not in `text` yet.
         let mut start = opening.len_utf8();
         let mut characters = rest.char_indices().enumerate().skip(1);
         while let Some((_, (at, c))) = characters.next() {
@@ -152,7 +156,6 @@ impl<'a> TokenCursor<'a> {
         self.tokens.get(self.next).map(|(_, token)| token)
     }
 
-    /// Returns the token after the next one.
     pub(super) fn peek_second(&self) -> Option<&Token<'a>> {
         self.tokens.get(self.next + 1).map(|(_, token)| token)
     }
@@ -195,7 +198,6 @@ impl<'a> TokenCursor<'a> {
         self.completions
     }
 
-    /// Returns the recorded references.
     pub(super) fn into_references(self) -> Vec<Reference> {
         self.references
     }
@@ -298,7 +300,6 @@ impl<'a> TokenCursor<'a> {
         Err(self.expected_one_of(expected, &known))
     }
 
-    /// Fails if any tokens remain.
     pub(super) fn require_end(&self) -> Result<(), ParseError> {
         if self.is_at_end() {
             return Ok(());
@@ -311,6 +312,7 @@ impl<'a> TokenCursor<'a> {
         self.error(expected.into())
     }
 
+    /// Split from `expected` so that it is not monomorphized for each argument type.
     fn error(&self, expected: Expected) -> ParseError {
         let found = self.tokens.get(self.next);
         ParseError {
@@ -346,7 +348,6 @@ fn is_quotation_mark(c: char) -> bool {
     matches!(c, '"' | '\u{201c}' | '\u{201d}' | '\u{201e}')
 }
 
-/// Returns the character that a backslash followed by `escaped` stands for.
 fn unescape(escaped: char) -> Option<char> {
     match escaped {
         '"' | '\\' => Some(escaped),

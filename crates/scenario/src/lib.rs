@@ -73,7 +73,7 @@ pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
 };
 pub use replay::run::{MarkKind, Run, RunCursor, RunMark};
-pub use scenario_world::{ChallengeProgress, ScenarioWorld};
+pub use scenario_world::{ChallengeProgress, ScenarioWorld, SetbackHit};
 pub(crate) use scheduler::StepScheduler;
 pub use scheduler::UpcomingStep;
 pub use script::{Caption, Invitation, Script};

@@ -28,7 +28,7 @@ pub(crate) struct StepScheduler {
     /// Time and index of each scheduled step, sorted in descending order so that the next one is
     /// last.
     due: Vec<(Time, usize)>,
-    /// Indexes of the steps that are waiting for a trigger.
+    /// Indexes of the [`Schedule::On`] steps that are waiting for their trigger.
     armed: Vec<usize>,
 }
 
@@ -138,7 +138,6 @@ impl StepScheduler {
         self.due.is_empty() && self.armed.is_empty()
     }
 
-    /// Cancels all remaining steps.
     pub(crate) fn cancel_all(&mut self) {
         self.cancel_before(usize::MAX);
     }
@@ -201,15 +200,15 @@ impl StepScheduler {
             return;
         }
 
-        for index in std::mem::take(&mut self.armed) {
-            let fires = match &self.scenario.steps[index].when {
-                Schedule::On(trigger) => is_triggered(trigger, world),
-                Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
-            };
-            if fires {
+        let mut position = 0;
+        while let Some(&index) = self.armed.get(position) {
+            if let Schedule::On(trigger) = &self.scenario.steps[index].when
+                && is_triggered(trigger, world)
+            {
+                self.armed.remove(position);
                 self.set_due(index, world.now());
             } else {
-                self.armed.push(index);
+                position += 1;
             }
         }
     }
@@ -219,9 +218,7 @@ impl StepScheduler {
 pub(crate) fn is_triggered(trigger: &Trigger, world: &World) -> bool {
     let at = trigger.at.as_ref();
     let matches_server = |server| at.is_none_or(|target| world.resolve(target).contains(&server));
-    trigger_matches(trigger, world.event(), matches_server)
-        .next()
-        .is_some()
+    count_matches(trigger, world.event(), matches_server) > 0
 }
 
 impl TriggerKind {
@@ -239,29 +236,29 @@ impl TriggerKind {
     }
 }
 
-/// Yields one item for each match of the trigger in `event`, at servers accepted by
-/// `matches_server`.
-pub(super) fn trigger_matches<'a>(
+/// Returns the number of notes and effects in `event` that match `trigger`. Of those that occur at
+/// a server, only the ones that `matches_server` accepts count.
+pub(super) fn count_matches(
     trigger: &Trigger,
-    event: &'a Event,
-    matches_server: impl Fn(ServerId) -> bool + Copy + 'a,
-) -> impl Iterator<Item = ()> + 'a {
+    event: &Event,
+    matches_server: impl Fn(ServerId) -> bool,
+) -> usize {
     let Trigger { kind, client, .. } = *trigger;
 
     let notes = event
         .notes
         .iter()
-        .filter(move |(server, note)| note_matches(kind, note) && matches_server(*server));
+        .filter(|(server, note)| note_matches(kind, note) && matches_server(*server));
     let effects = event
         .effects
         .iter()
-        .filter(move |effect| client.is_none() || effect.client() == client)
-        .filter(move |effect| match match_effect(kind, effect) {
+        .filter(|effect| client.is_none() || effect.client() == client)
+        .filter(|effect| match match_effect(kind, effect) {
             Some(EffectLocation::Server(server)) => matches_server(server),
             Some(EffectLocation::Client) => true,
             None => false,
         });
-    notes.map(|_| ()).chain(effects.map(|_| ()))
+    notes.count() + effects.count()
 }
 
 fn note_matches(kind: TriggerKind, note: &Note) -> bool {
@@ -293,7 +290,6 @@ fn note_matches(kind: TriggerKind, note: &Note) -> bool {
     }
 }
 
-/// The participant at which an effect occurred.
 enum EffectLocation {
     Server(ServerId),
     Client,

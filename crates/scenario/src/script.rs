@@ -56,6 +56,7 @@ pub struct Invitation {
 pub struct Script {
     pub(crate) scheduler: StepScheduler,
     caption: Option<Caption>,
+    /// The number of captions shown so far. It outlasts `caption`, which a `take-over` clears.
     caption_count: u32,
     /// The parts of the cluster view that are drawn now.
     pub(crate) details: Details,
@@ -108,7 +109,8 @@ impl Script {
             .filter(|&time| limit.is_none_or(|limit| time < limit));
 
         // The world stops short of the step's time, so a step precedes simultaneous events.
-        if !world.step_before(step_at.or(limit), observer) {
+        let has_run_event = world.step_before(step_at.or(limit), observer);
+        if !has_run_event {
             match step_at {
                 Some(time) if world.abort_reason().is_none() => {
                     self.run_step(world, time, observer);
@@ -132,6 +134,7 @@ impl Script {
         world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
 
         if self.fulfills_invitation(world, &action) {
+            // The user's action replaces the step, so the step's directive is dropped.
             self.scheduler.take_next(world.now());
         } else if action == Action::TakeOver {
             self.scheduler.cancel_all();
@@ -226,7 +229,6 @@ impl Script {
         world.narrate(observer);
     }
 
-    /// Shows the caption of a `say` step.
     fn say(
         &mut self,
         world: &World,
@@ -237,8 +239,9 @@ impl Script {
     ) {
         let mut outlines: Vec<_> = groups.iter().map(|group| world.resolve(group)).collect();
 
-        // In a figure, a caption before an invitation labels the button, and is shown together with
-        // the previous caption. That one must not lose its highlight and its outlines.
+        // An embedded player uses a caption before an invitation as the label of the button, and
+        // keeps showing the previous caption. The label therefore inherits the previous caption's
+        // highlight and outlines, unless it has its own.
         if about.is_none()
             && outlines.is_empty()
             && self.is_between_caption_and_invitation(world)
@@ -319,6 +322,8 @@ impl Script {
 /// Returns whether `action` can stand in for `wanted`, given that they have the same verb.
 fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
     if let Some(target) = wanted.target() {
+        // A request that names no server goes to the one that the user's client takes for the
+        // leader.
         let chosen = action.target().map_or_else(
             || vec![world.clients()[0].leader_hint()],
             |chosen| world.resolve(&chosen),
@@ -330,6 +335,7 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
         (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
         (Action::Change { change: wanted, .. }, Action::Change { change, .. }) => wanted == change,
         _ => {
+            // If the invitation resolves to no groups, the verb is all there is to compare.
             let wanted = resolved_groups(world, wanted);
             wanted.is_empty() || wanted == resolved_groups(world, action)
         }
@@ -337,6 +343,7 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
 }
 
 /// Returns the servers that each selector of `action` matches, in an order that can be compared.
+/// There are no groups if the action is not possible now.
 fn resolved_groups(world: &World, action: &Action) -> Vec<Vec<ServerId>> {
     let mut groups = world.resolve_action(action).unwrap_or_default();
     // The order of a partition's groups is irrelevant.

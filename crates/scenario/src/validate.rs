@@ -26,12 +26,11 @@ pub(super) struct Reference {
     pub(super) kind: ReferenceKind,
 }
 
-/// The meaning of a [`Reference`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ReferenceKind {
     /// A use of a name for a group of servers.
     Name,
-    /// The definition of such a name.
+    /// The definition of a name, after `as`.
     NewName,
     /// A server ID.
     Server(ServerId),
@@ -49,10 +48,28 @@ pub(super) enum ReferenceKind {
     ElectionTimeout(Option<ServerId>),
 }
 
+impl ReferenceKind {
+    /// Returns the keywords of the settings that the reference is checked against.
+    fn required_settings(self) -> &'static [&'static str] {
+        match self {
+            // The parser recovers the definition of a name even from a line with an error.
+            ReferenceKind::Name | ReferenceKind::NewName => &[],
+            ReferenceKind::Server(_) | ReferenceKind::ServerCount(_) | ReferenceKind::Every(_) => {
+                &["servers"]
+            }
+            ReferenceKind::Client(_) => &["client"],
+            ReferenceKind::Deadline(_) => &["until"],
+            ReferenceKind::Heartbeat(_) | ReferenceKind::ElectionTimeout(_) => {
+                &["heartbeat", "election-timeout"]
+            }
+        }
+    }
+}
+
 /// Returns an error for each invalid reference.
 ///
-/// `unparsed` lists the first words of the lines that failed to parse. Checks that depend on those
-/// lines are skipped.
+/// `unparsed` lists the first words of the lines that failed to parse. A reference that depends on
+/// one of those settings is skipped, because the value that the author intended is unknown.
 pub(super) fn validate(
     scenario: &Scenario,
     references: &[Reference],
@@ -63,29 +80,28 @@ pub(super) fn validate(
         .filter(|reference| reference.kind == ReferenceKind::NewName)
         .map(|reference| reference.found.as_str())
         .collect();
-    let parsed = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
 
     references.iter().filter_map(move |reference| {
+        let required = reference.kind.required_settings();
+        if required.iter().any(|keyword| unparsed.contains(keyword)) {
+            return None;
+        }
+
         let mismatch = match reference.kind {
             ReferenceKind::Name => check_name(reference, &names),
-            ReferenceKind::Server(id) if parsed(&["servers"]) => {
-                check_server(reference.line, id, scenario)
-            }
-            ReferenceKind::ServerCount(count) if parsed(&["servers"]) => {
-                check_server_count(count, scenario)
-            }
-            ReferenceKind::Client(id) if parsed(&["client"]) => check_client(id, scenario),
-            ReferenceKind::Every(every_us) if parsed(&["servers"]) => {
-                check_attack_rate(reference.line, every_us, scenario)
-            }
-            ReferenceKind::Deadline(time) if parsed(&["until"]) => check_deadline(time, scenario),
-            ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server)
-                if parsed(&["heartbeat", "election-timeout"])
-                    && last_timer(references, server) == Some(reference) =>
-            {
+            ReferenceKind::NewName => None,
+            ReferenceKind::Server(id) => check_server(reference.line, id, scenario),
+            ReferenceKind::ServerCount(count) => check_server_count(count, scenario),
+            ReferenceKind::Client(id) => check_client(id, scenario),
+            ReferenceKind::Every(every_us) => check_attack_rate(reference.line, every_us, scenario),
+            ReferenceKind::Deadline(time) => check_deadline(time, scenario),
+            ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server) => {
+                // A conflict between the two timers is reported once, on the later line.
+                if last_timer(references, server) != Some(reference) {
+                    return None;
+                }
                 check_timers(reference, server, scenario)
             }
-            _ => None,
         }?;
 
         Some(ParseError {
@@ -98,7 +114,6 @@ pub(super) fn validate(
     })
 }
 
-/// The reason why a reference is invalid.
 struct Mismatch {
     expected: Expected,
     suggestion: Option<String>,
@@ -171,19 +186,18 @@ fn max_servers(scenario: &Scenario) -> u64 {
 
 /// Checks that a client exists. Steps may also send requests from clients without a `client` line.
 fn check_client(id: ClientId, scenario: &Scenario) -> Option<Mismatch> {
-    let senders = scenario
-        .steps
-        .iter()
-        .map(|step| match step.directive.action() {
-            Some(
-                Action::WriteOnce { client, .. }
-                | Action::ReadOnce { client, .. }
-                | Action::Submit { client, .. },
-            ) => u64::from(client.0),
-            _ => 0,
-        });
-    let clients = senders.fold(scenario.cluster.clients.len() as u64, u64::max);
-    (u64::from(id.0) > clients).then(|| Mismatch::outside(InputLimit::Client, clients))
+    let mut highest_id = scenario.cluster.clients.len() as u64;
+    for step in &scenario.steps {
+        if let Some(
+            Action::WriteOnce { client, .. }
+            | Action::ReadOnce { client, .. }
+            | Action::Submit { client, .. },
+        ) = step.directive.action()
+        {
+            highest_id = highest_id.max(u64::from(client.0));
+        }
+    }
+    (u64::from(id.0) > highest_id).then(|| Mismatch::outside(InputLimit::Client, highest_id))
 }
 
 /// Rejects a repeating attack that would send enough messages to exhaust memory.
@@ -202,9 +216,20 @@ fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Option<Mi
     let servers = max_servers(scenario);
     let matches = |selector| max_matches(selector, scenario, servers);
     let messages = matches(&message.from) * matches(&message.to);
+
+    // Rounding up to whole milliseconds would impose a minimum even on a single message. That
+    // attack is exempt, like the repeating steps that are not attacks.
+    if messages <= 1 {
+        return None;
+    }
     let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
-    (every_us < min_interval_ms * 1_000 && messages > 1)
-        .then(|| Mismatch::outside(InputLimit::AttackInterval, min_interval_ms))
+    if every_us >= min_interval_ms * 1_000 {
+        return None;
+    }
+    Some(Mismatch::outside(
+        InputLimit::AttackInterval,
+        min_interval_ms,
+    ))
 }
 
 /// Returns an upper bound on the number of servers that `selector` matches, out of `servers`.
@@ -220,12 +245,14 @@ fn max_matches(selector: &Selector, scenario: &Scenario, servers: u64) -> u64 {
             .map(|selector| max_matches(selector, scenario, servers))
             .sum(),
         Selector::Named(name) => max_named(name, scenario, servers),
+        // The other selectors match a group, which is at most the whole cluster.
         _ => servers,
     };
     max.min(servers)
 }
 
-/// Returns an upper bound on the number of servers that any step binds to `name`.
+/// Returns an upper bound on the number of servers that any step binds to `name`. An undefined
+/// name, which [`check_name`] reports, counts as the whole cluster.
 fn max_named(name: &str, scenario: &Scenario, servers: u64) -> u64 {
     let targets = scenario
         .steps
@@ -266,8 +293,7 @@ fn last_timer(references: &[Reference], server: Option<ServerId>) -> Option<&Ref
 
 /// Checks that the heartbeat interval is shorter than the minimum election timeout.
 ///
-/// The error is reported on the later of the two lines. A per-server override is checked against
-/// the settings that the server inherits.
+/// A per-server override is checked against the settings that the server inherits.
 fn check_timers(
     reference: &Reference,
     server: Option<ServerId>,

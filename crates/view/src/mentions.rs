@@ -13,15 +13,13 @@ const MAX_ENTRIES: u64 = 16;
 /// The indexes and the servers that the text on screen is about.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Mentions {
-    /// The log indexes.
     pub(crate) indexes: Vec<u64>,
-    /// The servers.
     pub(crate) servers: Vec<ServerId>,
 }
 
 impl Mentions {
-    /// Returns what the scenario's caption names. Without one, returns the indexes of the entries in
-    /// a challenge's goals, and of the writes whose fate is being reported.
+    /// Returns what the scenario's caption names. If there is no caption, or it is a takeaway, returns
+    /// the indexes of the entries in a challenge's goals, and of the writes whose fate is reported.
     pub(crate) fn of(world: &ScenarioWorld) -> Mentions {
         let Some(caption) = world.caption().filter(|caption| !caption.is_takeaway) else {
             return Mentions {
@@ -54,7 +52,6 @@ impl Mentions {
     }
 }
 
-/// Returns the indexes in a challenge's goals, then those of the writes whose fate is reported.
 fn goal_and_write_indexes(world: &ScenarioWorld) -> Vec<u64> {
     let mut indexes = Vec::new();
     for goal in &world.scenario().challenge.goals {

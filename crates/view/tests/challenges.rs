@@ -239,7 +239,7 @@ fn no_lost_game_is_won() {
             }
 
             let loss = attempt.run.world().challenge_progress().unwrap().loss;
-            losses.extend(loss.map(|(line, _)| line));
+            losses.extend(loss.map(|loss| loss.position));
             assert!(loss.is_none() || !attempt.is_solved(), "seed {seed}");
         }
         wins += usize::from(attempt.is_solved());

@@ -20,7 +20,7 @@ use raftworks_view::cluster::{DisplayOptions, Painter, Viewport};
 use raftworks_view::describe::last_event_text;
 use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::explain::status::observed_status;
-use raftworks_view::panels::events::{CaptionCache, events};
+use raftworks_view::panels::events::{CaptionCache, ListWindow, events};
 use raftworks_view::panels::inspector::fields;
 use raftworks_view::recording::examples::EXAMPLES;
 use raftworks_view::recording::properties::{Check, Reason, Verdict};
@@ -644,7 +644,11 @@ fn show(recorded: &RecordedRun) {
     events(
         &run,
         None,
-        (None, 20, 28.0),
+        ListWindow {
+            first: None,
+            count: 20,
+            row_px: 28.0,
+        },
         &mut CaptionCache::default(),
         0,
     );

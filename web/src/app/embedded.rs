@@ -56,6 +56,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     );
     let is_interactive = embedding.controls == EmbedControls::Full;
     let outcome = is_interactive.then(|| html! { <BetOutcome ..ui.clone() /> });
+    // An embed has no panel for the selection, so the action bar shows its commands.
+    let has_panels = false;
     let class = classes!(
         "player",
         "embed",
@@ -93,7 +95,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     <div class="views">
                         { for embedding.views.iter().map(|name| view(ui, *name, lazy)) }
                     </div>
-                    { action_bar::render(ui, false) }
+                    { action_bar::render(ui, has_panels) }
                     if is_challenge {
                         <Toolbar ..ui.clone() />
                     }
@@ -109,7 +111,6 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     }
 }
 
-/// Returns whether `view` needs the lazily loaded [`Panels`] in this state.
 fn needs_panels(state: &AppState, view: EmbedView) -> bool {
     match view {
         EmbedView::Cluster => state.is_recording && state.main_view != MainView::Cluster,
@@ -122,14 +123,14 @@ fn needs_panels(state: &AppState, view: EmbedView) -> bool {
     }
 }
 
-/// Returns whether `link` leads to a playground that can show the current run.
 fn can_open_in_playground(player: &Player, link: &str) -> bool {
     // Without a hosted playground, the link is only a fragment.
     if link.starts_with('#') {
         return false;
     }
 
-    // The playground has no copy of a recording that the element has sent.
+    // The playground can fetch its own example recordings, but not one that the embedding page has
+    // supplied.
     player
         .recording()
         .is_none_or(|recording| recording.example.is_some())
@@ -144,7 +145,6 @@ fn playground_link(href: String) -> Html {
     }
 }
 
-/// Renders one view of a recording.
 fn recording_view(
     ui: &UiContext,
     shown: EmbedView,
@@ -163,7 +163,7 @@ fn recording_view(
                 { (recording.recording)(ui, recording_panels(ui, lazy)) }
             </>
         },
-        _ => view(ui, shown, lazy),
+        EmbedView::Sequence | EmbedView::Panel(_) | EmbedView::Crdt => view(ui, shown, lazy),
     }
 }
 
@@ -176,6 +176,8 @@ fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>) -> Html {
             state: Rc::new(ui.state.with_change(&UiChange::ShowPanel(panel))),
             ..ui.clone()
         }),
+        // `EmbeddedPlayer` renders the CRDT view, and `recording_view` a recording's panels. The
+        // other views appear once `lazy` has loaded.
         (EmbedView::Crdt | EmbedView::RecordingPanels, _) | (_, None) => Html::default(),
     }
 }

@@ -11,7 +11,6 @@ use crate::platform;
 use crate::player::{Playback, Player, Position};
 use crate::tabs::{self, lazy, lazy_build, learn};
 
-/// Executes a command, unless the current tab or its run does not offer it.
 pub(super) fn execute_command(
     player: &Player,
     state: &AppState,
@@ -30,7 +29,8 @@ pub(super) fn execute_command(
         UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)
             if state.tab == Tab::Learn =>
         {
-            if !learn::next(player) {
+            let has_advanced = learn::next(player);
+            if !has_advanced {
                 let recap = UiCommand::Ui(UiChange::OpenDialog(Dialog::Recap));
                 execute_command(player, state, dispatcher, recap);
             }
@@ -88,7 +88,6 @@ pub(super) fn execute_command(
     }
 }
 
-/// Performs the user's actions, and updates the playback and the selection to match.
 fn act(
     player: &Player,
     state: &AppState,
@@ -98,8 +97,8 @@ fn act(
     let drops_selection =
         matches!(actions[..], [Action::Drop(id)] if state.selection == Selection::Message(id));
 
-    // Acting never resumes what the user has paused. The action that a chapter waits for is its
-    // Next button, though.
+    // Acting normally leaves a paused run paused. If a chapter has invited this action, performing
+    // it also counts as pressing Next.
     let continues_chapter = player.read(|playback| playback.waits_for(&actions));
     player.act_all(actions);
     if continues_chapter {
@@ -107,21 +106,20 @@ fn act(
     }
     dispatcher.dispatch(UiChange::ActionApplied);
 
-    // The panel has nothing left to show, unless a challenge has refused the move.
+    // Deselect the dropped message. It still exists if a challenge has refused the move.
     if drops_selection && !player.with(|run, _| state.selection.exists_in(run.world())) {
         dispatcher.dispatch(UiChange::Select(Selection::Nothing));
         player.update(Playback::resume_after_selection);
     }
 }
 
-/// Applies `change` to the UI state, and makes the player follow.
 fn change_ui(
     player: &Player,
     state: &AppState,
     dispatcher: &UseReducerDispatcher<StateStore>,
     change: UiChange,
 ) {
-    // A message would arrive before the user could read its fields.
+    // Without a pause, the selected message would arrive before the user could read its fields.
     if let UiChange::Select(Selection::Message(_)) | UiChange::ShowControls(Selection::Message(_)) =
         change
     {
@@ -139,7 +137,6 @@ fn change_ui(
     dispatcher.dispatch(change);
 }
 
-/// Opens a copy of the current run in Explore, once the code for that has been downloaded.
 fn open_in_explore(player: &Player) {
     let handle = player.clone();
     let from = player.tab();
@@ -162,11 +159,13 @@ fn execute_playback_command(playback: &mut Playback, state: &AppState, command: 
         {
             playback.run_to_next_change();
         }
-        PlaybackCommand::Forward => {
-            if !(state.is_presenting && playback.next_step()) {
+        PlaybackCommand::Forward if state.is_presenting => {
+            let has_advanced = playback.next_step();
+            if !has_advanced {
                 playback.step_by(1);
             }
         }
+        PlaybackCommand::Forward => playback.step_by(1),
         PlaybackCommand::Back if !state.is_presenting => playback.step_by(-1),
         PlaybackCommand::Back | PlaybackCommand::PreviousStep => {
             playback.previous_step();
@@ -185,9 +184,11 @@ fn execute_playback_command(playback: &mut Playback, state: &AppState, command: 
 
 /// Plays the next step outside the course. After the last one, the run plays on to its end.
 fn next_step(playback: &mut Playback) {
-    if playback.next_step() {
+    let has_advanced = playback.next_step();
+    if has_advanced {
         return;
     }
+
     if playback.has_ended() {
         playback.start_over();
     } else {

@@ -24,7 +24,6 @@ use crate::tabs::lazy::{Build, Labs, LazyModule as _};
 const STATE_VERSION: u32 = 1;
 /// The limit up to which a JavaScript number can represent every integer.
 const MAX_EXACT_INTEGER: f64 = (1_u64 << 53) as f64;
-/// The most events that one call of `raftworks.step()` moves by.
 const MAX_STEP_EVENTS: f64 = 1e6;
 
 /// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
@@ -46,25 +45,31 @@ pub fn work(request: JsValue, post_message: js_sys::Function) {
     });
 }
 
-/// Return value of `raftworks.state()`.
+/// Return value of `raftworks.state()`. The field names are part of the JavaScript API.
 #[derive(Serialize)]
 struct ApiState {
     version: u32,
     playing: bool,
     ended: bool,
     speed: Option<f64>,
+    /// The number of events before the playhead.
     event: u64,
     time_us: u64,
     end_us: Option<u64>,
+    /// The number of events simulated so far, including those after the playhead.
     events: u64,
+    /// In decimal, because a JavaScript number cannot hold every `u64`.
     seed: String,
+    /// The key of a built-in scenario, or else empty.
     scenario: String,
     servers: Vec<ServerReport>,
     messages: Vec<MessageState>,
+    /// The sender and the receiver of each link that is cut.
     cut: Vec<(u64, u64)>,
     clients: Vec<ClientState>,
     violations: Vec<ViolationReport>,
     warnings: Vec<ViolationReport>,
+    /// The reason why the run was aborted, other than the end of a recording.
     finding: Option<String>,
     caption: Option<String>,
     last_action: Option<String>,
@@ -93,6 +98,7 @@ struct MessageState {
 struct ClientState {
     id: u32,
     waiting_for: Option<String>,
+    /// The server to which the pending operation is addressed.
     asked: Option<u64>,
     completed: u64,
 }
@@ -134,7 +140,6 @@ fn to_js(value: &impl Serialize) -> Result<JsValue, JsValue> {
         .map_err(|error| js_error(&error.to_string()))
 }
 
-/// Returns an `Error` for a method to throw.
 fn js_error(message: &str) -> JsValue {
     Error::new(message).into()
 }
@@ -219,7 +224,6 @@ fn message_states(world: &ScenarioWorld) -> Vec<MessageState> {
         .collect()
 }
 
-/// Returns the sender and the receiver of each link that is cut.
 fn cut_links(world: &ScenarioWorld) -> Vec<(u64, u64)> {
     let servers = world.hosts().len() as u64;
     let ids = || (1..=servers).map(ServerId);

@@ -109,8 +109,11 @@ struct RunLayout<'a> {
     kind: RunKind,
     /// Whether the first screen is shown, which has a picture and controls of its own.
     is_introduction: bool,
+    /// Lazily loaded code, or `None` until it is needed and has been downloaded.
     panels: Option<Panels>,
+    /// The lazily loaded code that explains failed runs and renders recordings.
     failures: Option<Failures>,
+    /// The counterexample of the current run, with its highlights and timeline markers.
     failure: FailureDisplay,
 }
 
@@ -141,7 +144,8 @@ impl RunLayout<'_> {
         let ui = self.ui;
         let view = match (ui.state.main_view, self.panels) {
             (MainView::Sequence, Some(panels)) => (panels.sequence_view)(ui),
-            _ => {
+            // The cluster view also stands in for the sequence diagram while that downloads.
+            (MainView::Cluster, _) | (MainView::Sequence, None) => {
                 html! { <ClusterPane ui={ui.clone()} highlights={self.failure.highlights.clone()} /> }
             }
         };
@@ -228,9 +232,11 @@ fn use_failures_module(ui: &UiContext, is_recording: bool, is_challenge: bool) -
 /// The kinds of run that have a layout of their own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RunKind {
+    /// The cluster on the first screen, before any chapter is open.
     Introduction,
+    /// A challenge that is open in Explore.
     Challenge,
-    /// A run that does not draw terms yet. The timeline consists of them, so it is hidden too.
+    /// A chapter that has yet to introduce Raft's terms. The timeline charts terms, so it is hidden.
     WithoutTerms,
     Other,
 }

@@ -77,7 +77,8 @@ fn handle_menu_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     let command = match menu.into_iter().find(|item| item.shortcut == name) {
         Some(item) => item.command,
         None if name == "Escape" => UiCommand::Ui(UiChange::Back),
-        None => return name == "Enter" && apply_partition(ui),
+        None if name == "Enter" => return apply_partition(ui),
+        None => return false,
     };
     ui.run.emit(command);
     true
@@ -106,8 +107,11 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         return false;
     }
     if (ui.state.dialog.is_some() || platform::is_typing_ahead()) && key != "Escape" {
+        if control {
+            return false;
+        }
         // The dialog is still loading. Buffer the key for its input field.
-        return !control && platform::push_type_ahead(&key);
+        return platform::push_type_ahead(&key);
     }
 
     // Ctrl+Z is an alias of U, the shortcut of Undo. Other combinations belong to the browser.
@@ -154,14 +158,13 @@ fn handle_unlisted_key(ui: &UiContext, name: &str, event: &KeyboardEvent) -> boo
     true
 }
 
-/// Opens the command palette, and keeps what the user types until its field appears.
 fn open_palette(ui: &UiContext) {
+    // Keep what the user types until the palette's field appears.
     platform::start_type_ahead("");
     ui.run
         .emit(UiCommand::Ui(UiChange::OpenDialog(Dialog::Palette)));
 }
 
-/// Cancels whatever is pending, and goes back one level in the UI.
 fn escape(ui: &UiContext) {
     platform::take_type_ahead();
     platform::close_menus(None);
@@ -196,6 +199,7 @@ fn perform_invited_action(ui: &UiContext) -> bool {
     }
 
     let action = match invitation.servers[..] {
+        // The action needs no choice of server.
         [] => invitation.action,
         [server] => invitation.action.with_target(server),
         _ => return false,
@@ -219,7 +223,8 @@ fn shortcut_name(key: &str, shift: bool) -> String {
         name.to_owned()
     };
 
-    // Shift already shows in other keys, such as `?`, or makes no difference to them.
+    // Only letters and the left and right arrows get the prefix. For a key such as `?`, Shift has
+    // already changed the character.
     let has_shift_variant = is_letter || name == "←" || name == "→";
     if shift && has_shift_variant {
         ["Shift+", &name].concat()

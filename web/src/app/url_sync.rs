@@ -41,6 +41,8 @@ struct HistoryKey {
 /// The history key and fragment most recently written to the URL.
 #[derive(Default)]
 struct LastUrl {
+    /// `None` until the first write after loading or a navigation. That write is not delayed, and
+    /// replaces the current history entry.
     history_key: Option<HistoryKey>,
     fragment: String,
 }
@@ -122,6 +124,7 @@ fn save_session(player: &Player) {
         player.tab() != Tab::Explore || player.shows_recording() || player.live().is_some();
     player.in_explore(|explore| {
         let needs_saving = is_hidden && explore.origin != Origin::Unused;
+        // Two lines: the fragment at which the page is unloaded, and that of Explore's run.
         let run = needs_saving.then(|| [platform::fragment(), explore.fragment()].join("\n"));
         platform::store_for_session(EXPLORE_KEY, run.as_deref());
         platform::store_for_session(BRANCHES_KEY, explore.save_branches().as_deref());
@@ -176,7 +179,8 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
         }
     });
 
-    // The player reports its own changes. Those of the UI state make the effect run again.
+    // The subscription covers changes of the player. The parts of the UI state that affect the URL
+    // are in the effect's key instead.
     let shown = (ui.state.tab, ui.state.is_presenting);
     let lab_query = ui.state.lab_query().to_owned();
     let is_parsed = ui.state.pending_lab_query.is_none();
@@ -191,7 +195,6 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
     });
 }
 
-/// The state that the listeners of [`use_url_sync`] share.
 #[derive(Clone)]
 struct UrlSync {
     last_url: Rc<RefCell<LastUrl>>,
@@ -202,7 +205,6 @@ struct UrlSync {
 }
 
 impl UrlSync {
-    /// Follows navigations, and saves the session when the user leaves the page.
     fn listen(self, player: &Player, run: Callback<UiCommand>) -> Option<[Listener; 2]> {
         let window = platform::window()?;
 
@@ -222,7 +224,7 @@ impl UrlSync {
         run: &Callback<UiCommand>,
         event: &HashChangeEvent,
     ) {
-        // Not the current URL: a pending write may have replaced it since the navigation.
+        // Read the URL from the event: a pending write may have changed the location since.
         let url = event.new_url();
         let fragment = url.split_once('#').map_or("", |(_, fragment)| fragment);
         if fragment == self.last_url.borrow().fragment {
@@ -246,7 +248,6 @@ impl UrlSync {
         }
     }
 
-    /// Schedules a write of the URL, unless one is pending.
     fn schedule_write(&self, player: &Player) {
         let is_first = self.last_url.borrow().history_key.is_none();
         let delay_ms = if is_first { 0 } else { UPDATE_DELAY_MS };
@@ -296,7 +297,6 @@ fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>)
     };
 }
 
-/// Returns the fragment that describes what is on screen.
 fn current_fragment(player: &Player, state: &AppState) -> String {
     let link = player.link();
     let links_to_run = !matches!(state.tab.in_header(), Tab::Build | Tab::Labs);

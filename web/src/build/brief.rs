@@ -82,7 +82,8 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
         let text = match state.brief() {
             Brief::Progress(_) if test.is_disconnected => t!("tab-disconnected"),
             Brief::Progress(_) => t!("tab-testing"),
-            _ => "",
+            // A test is not announced until it has lasted long enough to show its progress.
+            Brief::Task | Brief::Result(_) => "",
         };
         return Some((test.id, text.to_owned()));
     }
@@ -164,7 +165,6 @@ fn task(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
     }
 }
 
-/// Renders a rule of the task, under a button that moves the editor to its function.
 fn task_rule(rule: &TaskRule, stage: Stage, jump: &Callback<Option<&'static str>>) -> Html {
     let function = rule.function;
     let is_new = stage != Stage::Election && HANDLERS.contains(&(function, stage));
@@ -188,9 +188,11 @@ fn task_rule(rule: &TaskRule, stage: Stage, jump: &Callback<Option<&'static str>
 
 fn progress(test: &Test) -> Html {
     let (done, total) = match test.progress {
+        // The total is not known yet, so the bar is empty.
         None => (0, 1),
         Some(Progress::Testing { done, total, .. }) => (done, total),
-        Some(_) => (1, 1),
+        // No trial is left to count, so the bar is full.
+        Some(Progress::Shrinking | Progress::Finishing) => (1, 1),
     };
     let text = test.progress.as_ref().map(progress_text);
 
@@ -253,6 +255,7 @@ fn failure(
     explanation: &Explanation,
     jump: &Callback<Option<&'static str>>,
 ) -> Html {
+    // Hints are numbered from 1, and 0 means that none is shown.
     let hints = [&explanation.hint.question, &explanation.hint.rule];
     let hint = result
         .hint
@@ -344,7 +347,7 @@ fn buttons(frame: &Frame<'_>) -> Vec<Html> {
         Brief::Task if frame.state.result().is_some() => {
             return vec![toggle(t!("tab-show-result"))];
         }
-        _ => return Vec::new(),
+        Brief::Task | Brief::Progress(_) => return Vec::new(),
     };
 
     let mut buttons = match &*result.outcome {

@@ -113,7 +113,6 @@ fn console(player: &Player, lines: &[ConsoleLine]) -> Html {
     }
 }
 
-/// Renders the server's variables before and after `call`.
 fn state_table(rows: &[StateRow], call: &Call) -> Html {
     let committed_before = call.before.commit_index;
     let committed_after = call.after.as_ref().map_or(0, |state| state.commit_index);

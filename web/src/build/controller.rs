@@ -24,8 +24,8 @@ thread_local! {
     static TEST: RefCell<Option<(TestRun, Timeout)>> = const { RefCell::new(None) };
     /// Renders the tab again.
     static ON_CHANGE: RefCell<Callback<()>> = RefCell::default();
-    /// The [`run_id`] of the run in the player.
-    static OPEN_RUN: Cell<Option<u64>> = const { Cell::new(None) };
+    /// The run in the player, once [`open_run`] has put one there.
+    static OPEN_RUN: Cell<Option<RunId>> = const { Cell::new(None) };
 }
 
 /// Returns the state, and re-renders the component when it or the file changes.
@@ -40,19 +40,20 @@ pub(super) fn use_build_state() -> State {
     state()
 }
 
-/// Returns a copy of the state.
+/// Returns a copy of the state, after bringing it up to date with the saved file (see [`access`]).
 pub(super) fn state() -> State {
     access(|state| state.clone())
 }
 
-/// Changes the state.
+/// Changes the state, and renders the tab again.
 pub(super) fn change<R>(act: impl FnOnce(&mut State) -> R) -> R {
     let result = access(act);
     ON_CHANGE.with_borrow(Clone::clone).emit(());
     result
 }
 
-/// Runs `act` on the state, and drops the test run if no test is running afterward.
+/// Runs `act` on the state. All access goes through here, which maintains two invariants: the state
+/// has the stage of the saved file, and `TEST` is empty unless the state has a running test.
 fn access<R>(act: impl FnOnce(&mut State) -> R) -> R {
     let (result, is_testing) = STATE.with_borrow_mut(|state| {
         // Another browser tab or a restored backup may have changed the stage.
@@ -182,12 +183,21 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
     });
 }
 
-/// Identifies the run to show: the ID of its test, or 0 for the idle cluster.
-pub(super) fn run_id(state: &State) -> u64 {
-    state
-        .result()
-        .filter(|result| result.outcome.run().is_some())
-        .map_or(0, |result| result.id)
+/// Identifies a run that the tab can show in the player.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum RunId {
+    /// The cluster in which nothing happens, which is shown while there is no tested run.
+    IdleCluster,
+    /// The run of the test with this ID.
+    Test(u64),
+}
+
+/// Returns the run that the player should show for `state`.
+pub(super) fn run_id(state: &State) -> RunId {
+    match state.result() {
+        Some(result) if result.outcome.run().is_some() => RunId::Test(result.id),
+        _ => RunId::IdleCluster,
+    }
 }
 
 /// Returns whether the player has the run of `state`.
@@ -206,10 +216,11 @@ pub(super) fn open_run(player: &Player) {
         Some(run) => run.open(player),
         None => open_idle_cluster(player),
     }
+
+    // The view reads `OPEN_RUN`, so it must render again although the state is the same.
     change(|_| OPEN_RUN.set(Some(run_id(&state))));
 }
 
-/// The direction in which [`seek_step`] moves.
 #[derive(Clone, Copy)]
 pub(super) enum Direction {
     Forward,

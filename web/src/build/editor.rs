@@ -216,6 +216,7 @@ fn to_js(value: &impl Serialize) -> JsValue {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Shown {
+    /// The read-only code. For the user's file, [`Shown::with_current_file`] fills this in.
     text: Option<String>,
     read_only: bool,
     tested: Option<String>,

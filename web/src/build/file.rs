@@ -191,7 +191,6 @@ fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
     }
 }
 
-/// Returns an action that replaces the file with `backup`.
 fn restorer(file: SavedFile, backup: &Backup) -> impl Fn() + use<> {
     let backup = backup.clone();
     move || file.replace(&backup.source, backup.stage)

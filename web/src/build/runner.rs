@@ -1,7 +1,7 @@
 //! Runs the tests of a stage on a pool of [workers](super::worker).
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use raftworks_stages::javascript::LoadError;
@@ -60,7 +60,6 @@ impl TestRun {
                 session: Session::new(stage, SEEDS, last_failure),
                 pool: SPARE_POOL.take().unwrap_or_else(new_pool),
                 loaded: BTreeSet::new(),
-                retries: BTreeMap::new(),
             })),
         });
 
@@ -86,16 +85,21 @@ struct Runner {
 struct State {
     session: Session,
     pool: WorkerPool<Worker, Work>,
-    /// The slots whose worker has been sent this run's code.
+    /// The slots whose current worker has been sent this run's code. A worker from the spare pool
+    /// has not. [`State::terminate`] removes a slot from this set together with its worker.
     loaded: BTreeSet<usize>,
-    /// The timer of each slot whose worker could not be downloaded.
-    retries: BTreeMap<usize, Timeout>,
 }
 
-/// The request that a worker has not responded to yet.
+/// The reason why a slot is not idle. The end of the run drops it, and the slot's worker with it.
 enum Work {
+    /// The worker is loading the code, ahead of its first job.
     Load,
+    /// The worker is performing this job.
     Test(Job),
+    /// The slot has no worker, because that could not be loaded. The timer sends `job` to a new one.
+    Retry { job: Job, _timer: Timeout },
+    /// [`Work::Load`] has failed. The run continues with the other slots.
+    Retired,
 }
 
 impl Runner {
@@ -121,7 +125,7 @@ impl Runner {
         }
     }
 
-    /// Gives work to every idle slot, or returns the report.
+    /// Returns the report if there is one. Otherwise hands out work, and returns the progress.
     fn advance(self: &Rc<Self>, state: &mut State) -> TestEvent {
         if let Some(report) = state.session.report() {
             return TestEvent::Report(report.clone());
@@ -129,38 +133,55 @@ impl Runner {
 
         let progress = state.session.progress();
         for index in state.pool.idle_slots() {
-            // An additional worker loads the code before it gets a job, so that one that starts
-            // slowly, or not at all, does not hold up the run.
+            // Each worker but the first loads the code before it gets a job, so that one that
+            // starts slowly, or not at all, does not hold up the run.
             if index > 0 && !state.loaded.contains(&index) {
                 // Many runs end with their first trial, and need only one worker.
                 if matches!(progress, Progress::Testing { done: 1.., .. }) {
                     self.send_code(state, index);
                 }
-            } else if let Some(job) = state.session.next_job()
-                && let Err(reason) = self.send_job(state, index, job)
-            {
+                continue;
+            }
+
+            let Some(job) = state.session.next_job() else {
+                continue;
+            };
+            if let Err(reason) = self.send_job(state, index, job) {
                 return TestEvent::Unavailable(reason);
             }
         }
         TestEvent::Progress(progress)
     }
 
-    /// Has an additional worker load the code. If that fails, its slot stays busy for this run.
     fn send_code(self: &Rc<Self>, state: &mut State, index: usize) {
         let Some(worker) = state.pool.assign(index, Work::Load, Worker::start) else {
-            return;
+            return state.retire(index);
         };
         state.loaded.insert(index);
 
         let runner = Rc::downgrade(self);
         worker.send(&Request::Load(self.source.clone()), move |response| {
-            if let (Some(runner), Ok(())) = (runner.upgrade(), response) {
-                runner.update(|state| {
-                    state.pool.finish(index);
-                    runner.advance(state)
-                });
+            if let Some(runner) = runner.upgrade() {
+                match response {
+                    Ok(()) => runner.on_loaded(index),
+                    Err(_) => runner.on_load_failed(index),
+                }
             }
         });
+    }
+
+    fn on_loaded(self: &Rc<Self>, index: usize) {
+        self.update(|state| {
+            state.pool.finish(index);
+            self.advance(state)
+        });
+    }
+
+    /// Emits no event, because the run can finish without this slot.
+    fn on_load_failed(&self, index: usize) {
+        if let Some(state) = self.state.borrow_mut().as_mut() {
+            state.retire(index);
+        }
     }
 
     /// Sends `job` to the slot's worker, together with the code if the worker must load it first.
@@ -193,46 +214,60 @@ impl Runner {
         index: usize,
         response: Result<JobResult, WorkerError>,
     ) -> TestEvent {
-        let result = match response {
-            Ok(result) => Ok(result),
-            Err(WorkerError::Load(error)) => {
-                state.pool.finish(index);
-                return TestEvent::LoadError(error);
+        // A worker can also crash between two jobs, so there may be none.
+        let job = match state.pool.finish(index) {
+            Some(Work::Test(job)) => Some(job),
+            Some(Work::Load | Work::Retry { .. } | Work::Retired) | None => None,
+        };
+
+        match response {
+            Ok(result) => {
+                if job.is_some() {
+                    state.session.finish_job(result);
+                }
             }
+            // The code is at fault, so the worker is kept for the next run.
+            Err(WorkerError::Load(error)) => return TestEvent::LoadError(error),
             Err(WorkerError::Unavailable(reason)) => {
                 state.terminate(index);
-                state.retries.insert(index, self.retry_later(index));
+                if let Some(job) = job {
+                    self.retry_later(state, index, job);
+                }
                 return TestEvent::Unavailable(reason);
             }
-            Err(WorkerError::Unresponsive) => Err(ProgramError::Unresponsive),
-            Err(WorkerError::Crashed) => Err(ProgramError::Failed("the worker crashed".to_owned())),
-        };
-        if result.is_err() {
-            state.terminate(index);
-        }
-
-        // A worker can also crash between two jobs.
-        if let Some(Work::Test(job)) = state.pool.finish(index) {
-            // The session decides whether an error counts, because an earlier trial may yet fail.
-            let result = result.unwrap_or_else(|error| job.fail(error));
-            state.session.finish_job(result);
+            Err(WorkerError::Unresponsive) => {
+                state.terminate(index);
+                state.fail_job(job, ProgramError::Unresponsive);
+            }
+            Err(WorkerError::Crashed) => {
+                state.terminate(index);
+                state.fail_job(job, ProgramError::Failed("the worker crashed".to_owned()));
+            }
         }
         self.advance(state)
     }
 
-    /// Returns a timer that sends the slot's job to a new worker.
-    fn retry_later(self: &Rc<Self>, index: usize) -> Timeout {
-        let runner = Rc::clone(self);
-        Timeout::new(RETRY_DELAY_MS, move || {
-            runner.update(|state| {
-                if let Some(Work::Test(job)) = state.pool.finish(index)
-                    && let Err(reason) = runner.send_job(state, index, job)
-                {
-                    return TestEvent::Unavailable(reason);
-                }
-                TestEvent::Unavailable(Unavailable::Disconnected)
-            });
-        })
+    fn retry_later(self: &Rc<Self>, state: &mut State, index: usize, job: Job) {
+        let runner = Rc::downgrade(self);
+        let timer = Timeout::new(RETRY_DELAY_MS, move || {
+            if let Some(runner) = runner.upgrade() {
+                runner.update(|state| runner.retry(state, index));
+            }
+        });
+        state.reserve(index, Work::Retry { job, _timer: timer });
+    }
+
+    fn retry(self: &Rc<Self>, state: &mut State, index: usize) -> TestEvent {
+        let sent = match state.pool.finish(index) {
+            Some(Work::Retry { job, .. }) => self.send_job(state, index, job),
+            _ => unreachable!("the timer belongs to the slot's `Work::Retry`"),
+        };
+
+        match sent {
+            // Only the new worker's response can show that the connection is back.
+            Ok(()) => TestEvent::Unavailable(Unavailable::Disconnected),
+            Err(reason) => TestEvent::Unavailable(reason),
+        }
     }
 }
 
@@ -240,6 +275,27 @@ impl State {
     fn terminate(&mut self, index: usize) {
         self.pool.terminate(index);
         self.loaded.remove(&index);
+    }
+
+    /// Occupies an idle slot without starting a worker.
+    fn reserve(&mut self, index: usize, work: Work) {
+        self.pool.assign(index, work, || None);
+    }
+
+    /// Takes a slot whose [`Work::Load`] has failed out of this run.
+    fn retire(&mut self, index: usize) {
+        // A crash after a successful load is reported the same way, but finds the slot idle.
+        let work = self.pool.finish(index);
+        if work.is_some() {
+            self.reserve(index, Work::Retired);
+        }
+    }
+
+    /// The session decides whether the error counts, because an earlier trial may yet fail.
+    fn fail_job(&mut self, job: Option<Job>, error: ProgramError) {
+        if let Some(job) = job {
+            self.session.finish_job(job.fail(error));
+        }
     }
 }
 

@@ -102,14 +102,16 @@ fn engine_error(code: &JsValue) -> EngineError {
     // `engine.js` has the same constants.
     const INTERRUPTED: u8 = 0;
     const STACK_OVERFLOW: u8 = 1;
+    const OUT_OF_MEMORY: u8 = 2;
     const REPLY_TOO_LONG: u8 = 3;
     const CRASHED: u8 = 4;
 
-    match code.as_f64().map(|number| number as u8) {
-        Some(INTERRUPTED) => EngineError::Interrupted,
-        Some(STACK_OVERFLOW) => EngineError::StackOverflow,
-        Some(REPLY_TOO_LONG) => EngineError::ReplyTooLong,
-        Some(CRASHED) => EngineError::Crashed,
+    match code.as_f64().map_or(OUT_OF_MEMORY, |number| number as u8) {
+        INTERRUPTED => EngineError::Interrupted,
+        STACK_OVERFLOW => EngineError::StackOverflow,
+        REPLY_TOO_LONG => EngineError::ReplyTooLong,
+        CRASHED => EngineError::Crashed,
+        // `OUT_OF_MEMORY`, which `engine.js` also returns for an error that it cannot identify.
         _ => EngineError::OutOfMemory,
     }
 }

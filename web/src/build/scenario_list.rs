@@ -53,7 +53,8 @@ fn summary(stage: Stage, results: &[ScenarioResult], tests: Tests) -> String {
     match (results, new) {
         ([], 0) => t!("tab-scenarios", count),
         ([], _) => t!("tab-scenarios.with-new", count, new),
-        // The last failure runs first and stops the test, so a score would fall for the same code.
+        // A test begins with the trial that failed last time, and stops at a failure. A score of
+        // passed scenarios could therefore fall although the code is the same.
         _ if skipped > 0 && tests == Tests::Idle => {
             t!("tab-scenarios.stopped", passed, failed, skipped)
         }
@@ -64,7 +65,9 @@ fn summary(stage: Stage, results: &[ScenarioResult], tests: Tests) -> String {
 fn item(scenario: &StageScenario, stage: Stage, results: &[ScenarioResult]) -> Html {
     let result = results.iter().find(|result| result.key == scenario.key);
     let (status, label) = match result.map(|result| result.verdict) {
+        // There has been no test yet.
         None => ("untested", ""),
+        // The test is still running, or has stopped without a verdict on this scenario.
         Some(None) => ("not-run", t!("tab-scenario.not-run")),
         Some(Some(Verdict::Passed)) => ("passed", t!("tab-scenario.passed")),
         Some(Some(Verdict::Failed)) => ("failed", t!("tab-scenario.failed")),

@@ -39,32 +39,39 @@ pub(super) struct SharedNoticeProps {
     pub(super) on_close: Callback<()>,
 }
 
+/// The state of the question whether to replace the user's code with the shared code.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Prompt {
+    Unasked,
+    Asking,
+    /// Looks like `Unasked`, but the notice takes the focus.
+    Canceled,
+}
+
 /// Says that the code came from a link, and offers to leave or to adopt it.
 #[component]
 pub(super) fn SharedNotice(props: &SharedNoticeProps) -> Html {
     let node = use_node_ref();
 
-    // `None` until the user has first asked to replace their code.
-    let is_confirming = use_state(|| None::<bool>);
-    use_effect_with((*is_confirming, node.clone()), |(is_confirming, node)| {
-        // The button that had the focus is gone.
-        if is_confirming.is_some()
+    let prompt = use_state(|| Prompt::Unasked);
+    use_effect_with((*prompt, node.clone()), |(prompt, node)| {
+        // The button that changed the prompt had the focus, and is gone.
+        if *prompt != Prompt::Unasked
             && let Some(element) = node.cast::<Element>()
         {
             platform::focus(&element);
         }
     });
 
-    let show_confirmation = |is_shown| {
-        let is_confirming = is_confirming.setter();
-        move || is_confirming.set(Some(is_shown))
+    let switch_to = |next: Prompt| {
+        let prompt = prompt.setter();
+        move || prompt.set(next)
     };
     let shared = props.shared.clone();
     let on_close = props.on_close.clone();
-    let contents = if *is_confirming == Some(true) {
-        confirmation(shared, on_close, show_confirmation(false))
-    } else {
-        origin(&shared, on_close, show_confirmation(true))
+    let contents = match *prompt {
+        Prompt::Asking => confirmation(shared, on_close, switch_to(Prompt::Canceled)),
+        Prompt::Unasked | Prompt::Canceled => origin(&shared, on_close, switch_to(Prompt::Asking)),
     };
 
     html! {
@@ -73,8 +80,7 @@ pub(super) fn SharedNotice(props: &SharedNoticeProps) -> Html {
     }
 }
 
-/// Renders the notice that the code came from a link. Its Replace button calls `confirm`.
-fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'static) -> Html {
+fn origin(shared: &SharedCode, on_close: Callback<()>, on_replace: impl Fn() + 'static) -> Html {
     html! {
         <>
             <p id="shared-code-text">
@@ -86,12 +92,11 @@ fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'sta
                 }
             </p>
             { link_button(t!("shared-back"), "back-to-my-code", move || on_close.emit(())) }
-            { link_button(t!("shared-replace"), "replace-my-code", confirm) }
+            { link_button(t!("shared-replace"), "replace-my-code", on_replace) }
         </>
     }
 }
 
-/// Renders the question whether to replace the user's code with the shared code.
 fn confirmation(shared: SharedCode, on_close: Callback<()>, cancel: impl Fn() + 'static) -> Html {
     let file = SavedFile::get();
     let replace = move || {

@@ -25,6 +25,7 @@ pub(super) struct State {
     /// The code that is shown instead of that file, with its result.
     read_only: Option<(ReadOnly, Option<TestResult>)>,
     test: Option<Test>,
+    /// The ID of the test that was started last. IDs start at 1.
     last_id: u64,
     /// The stage that a link has named, until the user accepts or declines it.
     pub(super) offered_stage: Option<Stage>,
@@ -85,6 +86,7 @@ pub(super) struct TestResult {
     pub(super) hint: usize,
     /// Whether all steps are listed.
     pub(super) is_unfolded: bool,
+    /// Whether the user has switched the brief from this result back to the task.
     shows_task: bool,
 }
 
@@ -173,7 +175,8 @@ impl State {
 
     /// Follows the user's file to `stage`. The result of another stage is discarded.
     pub(super) fn set_own_stage(&mut self, stage: Stage) {
-        if std::mem::replace(&mut self.own_stage, stage) != stage {
+        if self.own_stage != stage {
+            self.own_stage = stage;
             self.offered_stage = None;
             self.discard_own_result();
         }
@@ -314,6 +317,7 @@ impl Outcome {
             let run = TestedRun::new(trial, transcript, Rc::clone(source));
             run.map_err(|error| ProgramError::Failed(error.to_string()))
         };
+        // The transcript moves into the run, which leaves an empty one in `totals`.
         let example = |totals: &mut Totals| {
             let (trial, transcript) = &mut totals.example;
             replay(trial.clone(), std::mem::take(transcript))
@@ -476,6 +480,7 @@ mod tests {
             state.next_hint();
             state.result().unwrap().hint
         });
+        // The question, the rule, no hint, and the question again.
         assert_eq!(hints, [1, 2, 0, 1]);
 
         state.toggle_task();

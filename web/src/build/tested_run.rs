@@ -49,7 +49,7 @@ impl TestedRun {
     ) -> Result<TestedRun, ReplayError> {
         let replay = Replay::new(trial, transcript, FILE_NAME)?;
         Ok(TestedRun {
-            run: play(&replay.recording),
+            run: play_to_end(&replay.recording),
             replay,
             source,
             explanation: OnceCell::new(),
@@ -164,12 +164,11 @@ pub(super) fn open_idle_cluster(player: &Player) {
     };
 
     if let Some(recording) = Recording::from_world(&ScenarioWorld::new(Arc::new(scenario), 0)) {
-        player.update(|playback| playback.load_finished(play(&recording), 0));
+        player.update(|playback| playback.load_finished(play_to_end(&recording), 0));
     }
 }
 
-/// Plays `recording` to its last event.
-fn play(recording: &Recording) -> Run {
+fn play_to_end(recording: &Recording) -> Run {
     let scenario = recording.scenario();
     let seed = scenario.seed;
     let mut run = Run::new(scenario, seed).with_event_index();
@@ -254,6 +253,7 @@ pub(super) mod tests {
         let failing = run.call(moment, None).unwrap().panel.server;
         assert!(run.call(moment, Some(failing)).unwrap().is_failure);
 
+        // The next of the servers 1 to 3.
         let other = ServerId(failing.0 % 3 + 1);
         let call = run.call(moment, Some(other)).unwrap();
         let mark = run.mark(&call).unwrap();

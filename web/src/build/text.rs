@@ -22,7 +22,6 @@ pub(super) fn quote(message: Option<&String>) -> Html {
     html! { if let Some(message) = message { <p class="quote"><code>{ message }</code></p> } }
 }
 
-/// Returns the link to the heading of `property` in the book.
 fn property_url(property: Property) -> String {
     let heading = [property.number(), &property.name().replace(',', "")].join(" ");
     let anchor = heading.to_ascii_lowercase().replace(' ', "-");

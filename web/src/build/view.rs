@@ -10,7 +10,7 @@ use raftworks_view::timeline::Playhead;
 use yew::prelude::*;
 
 use super::commands::run_key;
-use super::controller::{self, change, use_build_state};
+use super::controller::{self, RunId, change, use_build_state};
 use super::editor::{CodeEditor, Jump};
 use super::file::link_button;
 use super::share::SharedNotice;
@@ -44,8 +44,11 @@ pub(super) struct Frame<'a> {
 /// The state of the player.
 #[derive(PartialEq)]
 struct Position {
+    /// The number of events before the playhead.
     moment: u64,
+    /// The number of events in the run.
     events: u64,
+    /// The description of the last event before the playhead. Empty at the start.
     event: String,
     is_playing: bool,
     has_ended: bool,
@@ -60,7 +63,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     super::use_run_and_url(ui, &state);
     let position = use_player(player, Position::new);
     let frame = Frame::new(ui, &state, &position);
-    use_selection_reset(ui, (controller::run_id(&state), position.moment));
+    use_selection_reset(ui, controller::run_id(&state), position.moment);
 
     // The failing step is always in view, and scrolling to it could hide the headline.
     use_effect_with(
@@ -159,11 +162,12 @@ impl<'a> Frame<'a> {
         self.state.result()?.outcome.run()
     }
 
-    /// Returns the run if the call panel follows it. A passing run plays on its own, and leaves the
-    /// editor alone until the user pauses it.
+    /// Returns the run if the call panel follows it, as it always does for a run with an explanation.
+    /// Any other run leaves the editor alone until the user pauses it.
     fn inspected_run(&self) -> Option<&'a TestedRun> {
         let is_covered = self.ui.state.dialog.is_some() || self.state.test().is_some();
         let is_selected = self.ui.state.selection != Selection::Nothing;
+        // Playback stops at the end on its own, so there only a selection shows interest.
         let is_paused = !self.position.is_playing && (is_selected || !self.position.has_ended);
         let is_examined = is_paused && !is_covered && self.moment.is_some();
         self.run()
@@ -215,7 +219,6 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     }
 }
 
-/// Renders the notice above the editor, if there is one.
 fn top_notice(frame: &Frame<'_>) -> Html {
     let close = || change(|state| state.show(None));
     match frame.state.read_only() {
@@ -362,7 +365,6 @@ fn cluster(frame: &Frame<'_>) -> Html {
     }
 }
 
-/// Renders the playback controls, with the position among the run's events.
 fn transport(frame: &Frame<'_>) -> Html {
     let Position { moment, events, .. } = *frame.position;
     let position = match (moment, events) {
@@ -400,9 +402,9 @@ fn use_jump() -> (Option<Jump>, Callback<Option<&'static str>>) {
 
 /// Clears the selection when the playhead moves, so that the call panel follows it again.
 #[hook]
-fn use_selection_reset(ui: &UiContext, position: (u64, u64)) {
+fn use_selection_reset(ui: &UiContext, run: RunId, moment: u64) {
     let ui = ui.clone();
-    use_effect_with(position, move |_| {
+    use_effect_with((run, moment), move |_| {
         if ui.state.selection != Selection::Nothing {
             ui.select_callback().emit(Selection::Nothing);
         }

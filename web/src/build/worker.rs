@@ -156,7 +156,9 @@ impl Connection {
         let connection = Rc::clone(self);
         let mut ticks = 0;
         self.watchdog.replace(Some(Interval::new(TICK_MS, move || {
-            ticks += u32::from(!platform::is_hidden());
+            if !platform::is_hidden() {
+                ticks += 1;
+            }
             if ticks > MAX_SILENT_TICKS {
                 connection.worker.take();
                 connection.respond(Err(WorkerError::Unresponsive));

@@ -16,8 +16,8 @@ use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 
-/// Renders the bar, if one is needed. Until the page `has_panels`, which are a separate download,
-/// the bar stands in for the selection's panel.
+/// Renders the bar, if one is needed. The panels are a separate download. While `has_panels` is
+/// `false`, the bar shows the selection's commands in their place.
 pub fn render(ui: &UiContext, has_panels: bool) -> Html {
     let shows_panel = ui.state.panel.is_some() && !ui.state.is_presenting;
     let is_in_panel = has_panels && (ui.is_sandbox() || shows_panel);
@@ -74,7 +74,7 @@ fn command_button(ui: &UiContext, item: &CommandItem, note: Option<&str>) -> Htm
     }
 }
 
-/// Returns the commands for `selection`, each with the health check's note, if any.
+/// Pairs the commands for `selection` with a note on their effect, such as "Leaves no majority".
 fn noted_commands(run: &Run, selection: Selection) -> Vec<(Option<String>, CommandItem)> {
     context_commands(run.world(), selection)
         .into_iter()
@@ -95,7 +95,8 @@ fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
     is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]], InFlightPolicy::Drop))
 }
 
-/// Applies the partition that the user is defining. Returns whether it is complete.
+/// Applies the partition that the user is defining. Returns `false`, and does nothing, if one of
+/// its sides is empty.
 pub fn apply_partition(ui: &UiContext) -> bool {
     let side = ui.state.partition_side.as_deref().unwrap_or_default();
     let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
@@ -107,14 +108,12 @@ pub fn apply_partition(ui: &UiContext) -> bool {
     true
 }
 
-/// The partition that the user is defining.
 #[derive(PartialEq)]
 struct PartitionView {
-    /// The names of the servers on the chosen side.
     names: Vec<String>,
     /// Whether both sides have a server.
     is_complete: bool,
-    /// The health check's note, if any.
+    /// The partition's effect on the cluster, such as "Leaves no majority".
     note: Option<String>,
 }
 

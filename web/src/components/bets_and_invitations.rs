@@ -58,26 +58,27 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
 #[component]
 pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
     let view = use_player(player, |player, run, _| offer(player, run.world()));
-    let Some(Offer { action, servers }) = &*view else {
+    let Some(Offer { kind, servers }) = &*view else {
         return Html::default();
     };
 
-    let buttons = match (action, &servers[..]) {
-        (Some(action), []) => action_button(player, action.clone(), invitation_label(action, None)),
-        (Some(action), &[server]) => {
+    let buttons = match (kind, &servers[..]) {
+        (OfferKind::Invitation(action), []) => {
+            action_button(player, action.clone(), invitation_label(action, None))
+        }
+        (OfferKind::Invitation(action), &[server]) => {
             let label = invitation_label(action, Some(server));
             action_button(player, action.clone().with_target(server), label)
         }
-        _ => html! {
+        (OfferKind::Invitation(_) | OfferKind::Bet, _) => html! {
             <span class="inline-choices">
-                { for servers.iter().map(|&server| server_button(player, action.as_ref(), server)) }
+                { for servers.iter().map(|&server| server_button(player, kind, server)) }
             </span>
         },
     };
-    let prompt = if action.is_some() {
-        t!("player-your-turn")
-    } else {
-        t!("player-place-your-bet")
+    let prompt = match kind {
+        OfferKind::Invitation(_) => t!("player-your-turn"),
+        OfferKind::Bet => t!("player-place-your-bet"),
     };
 
     html! {
@@ -111,11 +112,12 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
         return false;
     }
 
-    if let Some(action) = offer.action {
-        accept(player, action.with_target(server));
-    } else {
-        player.update(|playback| playback.set_bet(server));
-        focus_next_button();
+    match offer.kind {
+        OfferKind::Invitation(action) => accept(player, action.with_target(server)),
+        OfferKind::Bet => {
+            player.update(|playback| playback.set_bet(server));
+            focus_next_button();
+        }
     }
     true
 }
@@ -123,32 +125,37 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
 /// A bet or an invitation that is open to the user.
 #[derive(PartialEq)]
 struct Offer {
-    /// The invited action, or `None` for a bet.
-    action: Option<Action>,
-    /// The servers that the user can choose from.
+    kind: OfferKind,
+    /// The servers to choose from. Empty if the invited action needs no choice.
     servers: Vec<ServerId>,
+}
+
+#[derive(PartialEq)]
+enum OfferKind {
+    Bet,
+    Invitation(Action),
 }
 
 fn offer(player: &Player, world: &ScenarioWorld) -> Option<Offer> {
     if is_bet_open(player, world) {
         return Some(Offer {
-            action: None,
+            kind: OfferKind::Bet,
             servers: world.caption()?.bet_choices.clone(),
         });
     }
 
     let invitation = pending_invitation(player, world)?;
     Some(Offer {
-        action: Some(invitation.action),
+        kind: OfferKind::Invitation(invitation.action),
         servers: invitation.servers,
     })
 }
 
 /// Renders the button that bets on `server`, or that performs the invited action on it.
-fn server_button(player: &Player, action: Option<&Action>, server: ServerId) -> Html {
-    let (part, label) = match action {
-        Some(action) => ("invited", invitation_label(action, Some(server))),
-        None => ("bet", t!("player-bet-on", server)),
+fn server_button(player: &Player, kind: &OfferKind, server: ServerId) -> Html {
+    let (part, label) = match kind {
+        OfferKind::Invitation(action) => ("invited", invitation_label(action, Some(server))),
+        OfferKind::Bet => ("bet", t!("player-bet-on", server)),
     };
     let player = player.clone();
     let onclick = Callback::from(move |_: MouseEvent| {

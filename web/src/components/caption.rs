@@ -108,7 +108,6 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     }
 }
 
-/// The part of the run and its playback that the pane shows.
 #[derive(PartialEq)]
 struct CaptionView {
     narration: Narration,
@@ -124,7 +123,8 @@ fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhe
     let replayed = player.read(Playback::replayed_run);
     let narrated = replayed.as_deref().unwrap_or(run);
 
-    // A link to a caption shows that caption, not the last event of the same instant.
+    // An explorer sees the last event while stepping. At a caption that a link points to, and while
+    // a step plays, the scenario's caption should take precedence, as it does for a guest.
     let audience = match audience {
         Audience::Explorer
             if player.read(Playback::is_at_linked_caption)
@@ -166,7 +166,6 @@ fn use_self_pacing(player: &Player, is_self_paced: bool) {
     });
 }
 
-/// Returns a reference for an element that scrolls to its top whenever `headline` changes.
 #[hook]
 fn use_scroll_reset(headline: &str) -> NodeRef {
     let node = use_node_ref();
@@ -179,7 +178,8 @@ fn use_scroll_reset(headline: &str) -> NodeRef {
 }
 
 /// Renders the caption in a live region, which stays in place so that each caption is announced
-/// once. If the page `has_history`, the newest line of that history is not repeated here.
+/// once. If the page `has_history`, a list of what has happened so far, the newest line of that
+/// list is not repeated here.
 fn live_region(narration: &Narration, has_history: bool, after: Option<Html>) -> Html {
     html! {
         <div class="sentence" data-part="sentence" aria-live="polite">
@@ -208,6 +208,7 @@ enum CaptionTiming {
 }
 
 impl CaptionTiming {
+    /// Returns the value of `data-part` for the element around the caption.
     fn part(self) -> Option<&'static str> {
         match self {
             CaptionTiming::Replay => Some("replayed-step"),
@@ -301,7 +302,6 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     }
 }
 
-/// Returns the commands of the title's menu outside Explore.
 fn title_menu_items(tab: Tab) -> Vec<CommandItem> {
     let mut items = select_global_commands(&[
         command_name!("command-contents"),

@@ -16,7 +16,6 @@ pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
     menu_with("title", title, summary, cluster_menu_items(ui))
 }
 
-/// Renders the contents of the menu.
 pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
     let sizes = CLUSTER_SIZES
         .into_iter()
@@ -45,7 +44,6 @@ pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders the button that opens a new cluster of `count` servers.
 fn size_button(ui: &UiContext, count: u64) -> Html {
     let onclick = choose(ui, UiCommand::NewCluster(count));
     html! {
@@ -55,7 +53,6 @@ fn size_button(ui: &UiContext, count: u64) -> Html {
     }
 }
 
-/// Returns a click handler that closes the menu and runs `command`.
 fn choose(ui: &UiContext, command: UiCommand) -> Callback<MouseEvent> {
     on_choice(ui.run.reform(move |()| command.clone()))
 }

@@ -29,7 +29,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let ui = &props.ui;
     let state = &ui.state;
 
-    let is_operated = ui.is_sandbox() || ui.player.is_challenge();
+    let is_user_controlled = ui.is_sandbox() || ui.player.is_challenge();
     let write = ui
         .player
         .with(|run, _| client_buttons(run.world()).remove(0).write);
@@ -38,7 +38,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
-        has_user_client: is_operated && ui.offers(&write),
+        has_user_client: is_user_controlled && ui.offers(&write),
         setup_requests,
         is_figure: state.is_figure(),
         is_presentation: state.is_presenting,
@@ -51,7 +51,6 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     html! { <ClusterSvg player={ui.player.clone()} {options} {select} /> }
 }
 
-/// Handles a click in the drawing.
 fn on_select(ui: &UiContext, selection: Selection) {
     let state = &ui.state;
     let is_partitioning = state.partition_side.is_some();
@@ -65,11 +64,11 @@ fn on_select(ui: &UiContext, selection: Selection) {
 
     // A click on a server answers a bet or an invitation that offers it.
     let has_prompts = state.tab == Tab::Learn && state.allows_actions() && !is_partitioning;
-    if let Selection::Server(id) = selection
-        && has_prompts
-        && choose_server(&ui.player, id)
-    {
-        return;
+    if has_prompts && let Selection::Server(id) = selection {
+        let has_answered = choose_server(&ui.player, id);
+        if has_answered {
+            return;
+        }
     }
 
     let change = if ui.is_sandbox() && !is_partitioning && selection != Selection::Nothing {

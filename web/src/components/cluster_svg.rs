@@ -25,6 +25,8 @@ use crate::player::Player;
 /// The distance by which a finger and a mouse may miss a message or a link, in CSS pixels.
 const TOUCH_REACH_PX: f64 = 16.0;
 const MOUSE_REACH_PX: f64 = 8.0;
+/// A narrower container is hidden, or has not been measured yet.
+const MIN_WIDTH_PX: f64 = 2.0;
 
 /// Properties of [`ClusterSvg`].
 #[derive(Properties, PartialEq)]
@@ -59,7 +61,8 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         move |(_, options)| surface.set_options(options)
     });
 
-    // Not from `surface`, which an effect updates. A key can arrive before the effects run.
+    // Take the selection from the props: `surface` gets it in an effect, and a key can arrive
+    // before the effects run.
     let selected = props.options.selection;
     let onkeydown = handler(&surface, props, move |surface, event| {
         surface.on_key(event, selected)
@@ -112,17 +115,18 @@ struct Surface {
     painter: RefCell<Painter>,
     patcher: RefCell<SvgPatcher>,
     /// The player's generation at the last repaint, unless the options have changed since.
-    painted: Cell<Option<u64>>,
+    painted_generation: Cell<Option<u64>>,
     drag: Cell<Option<Drag>>,
     /// Movement of the logs that has not yet added up to a column, in columns.
     pending_scroll: Cell<f64>,
 }
 
-/// The latest press on logs that can be moved.
+/// A press on the servers' logs, which scroll sideways as the pointer moves.
 #[derive(Clone, Copy)]
 struct Drag {
     last_x: f64,
     column_width: f64,
+    /// Whether the logs have moved. If so, the click that ends the drag selects nothing.
     has_scrolled: bool,
 }
 
@@ -138,7 +142,7 @@ impl Surface {
             options: RefCell::default(),
             painter: RefCell::default(),
             patcher: RefCell::default(),
-            painted: Cell::default(),
+            painted_generation: Cell::default(),
             drag: Cell::default(),
             pending_scroll: Cell::default(),
         }
@@ -222,7 +226,7 @@ impl Surface {
 
     fn set_options(&self, options: &Rc<DisplayOptions>) {
         self.options.replace(Rc::clone(options));
-        self.painted.set(None);
+        self.painted_generation.set(None);
         self.player.redraw_now();
     }
 
@@ -232,16 +236,16 @@ impl Surface {
             ..self.viewport.get()
         };
 
-        // The container is hidden, or has not been measured yet.
-        if viewport.width < 2.0 {
+        if viewport.width < MIN_WIDTH_PX {
             return;
         }
 
         let mut painter = self.painter.borrow_mut();
         let mut patcher = self.patcher.borrow_mut();
         let generation = Some(self.player.generation());
-        let is_current = self.painted.replace(generation) == generation
-            && painter.is_current(run.world(), pacer, viewport);
+        let painted_generation = self.painted_generation.replace(generation);
+        let is_current =
+            painted_generation == generation && painter.is_current(run.world(), pacer, viewport);
         if !is_current && let Some(svg) = self.svg.cast::<Element>() {
             let options = self.options.borrow();
             let parts = painter.paint(run.world(), pacer, viewport, &options);
@@ -256,11 +260,13 @@ impl Surface {
 impl Surface {
     fn on_click(&self, event: &MouseEvent) -> Option<Selection> {
         // The browser also reports the end of a drag as a click.
-        if self.drag.take().is_some_and(|drag| drag.has_scrolled) {
+        let ended_drag = self.drag.take();
+        if ended_drag.is_some_and(|drag| drag.has_scrolled) {
             return None;
         }
 
-        // Assistive technology clicks an element, not a position. A figure may be scaled.
+        // The position means nothing if assistive technology has clicked (`detail` is 0), and may be
+        // off in a figure, which can be scaled.
         let is_figure = self.options.borrow().is_figure;
         let goes_by_element = event.detail() == 0 || is_figure;
         if goes_by_element && let Some(target) = self.target(event) {
@@ -285,7 +291,7 @@ impl Surface {
 
         let painter = self.painter.borrow();
         self.player.with_pacer(|run, pacer| {
-            // Where only links offer a move, a server must not take a tap from them.
+            // If cutting links is a challenge's only move, a link in reach wins over a server.
             let prefers_links = run.scenario().challenge.moves == [MoveKind::Cut];
             if prefers_links && let Some(link) = painter.link_at(at, reach) {
                 return Some(link);
@@ -331,8 +337,10 @@ impl Surface {
         }
 
         let x = self.position(event).x;
-        drag.has_scrolled |= self.scroll_gradually((drag.last_x - x) / drag.column_width);
-        self.drag.set(Some(Drag { last_x: x, ..drag }));
+        let has_moved = self.scroll_gradually((drag.last_x - x) / drag.column_width);
+        drag.has_scrolled |= has_moved;
+        drag.last_x = x;
+        self.drag.set(Some(drag));
     }
 
     /// Moves the logs for a sideways turn of the wheel. A vertical one is left to the page.

@@ -17,16 +17,30 @@ pub(crate) struct CopiedLinkProps {
     pub(crate) not_copied: &'static str,
 }
 
+#[derive(Clone, Copy)]
+enum CopyStatus {
+    /// The browser has yet to answer the first attempt.
+    Pending,
+    Copied,
+    Refused,
+}
+
 /// A link with a Copy button. Copies the link on opening, if the browser allows it.
 #[component]
 pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
-    let copied = use_state(|| None::<bool>);
+    let status = use_state(|| CopyStatus::Pending);
     let copy = {
         let link = props.link.clone();
-        let copied = copied.clone();
+        let status = status.clone();
         Callback::from(move |()| {
-            let copied = copied.clone();
-            platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
+            let status = status.clone();
+            platform::copy_to_clipboard(&link, move |is_copied| {
+                status.set(if is_copied {
+                    CopyStatus::Copied
+                } else {
+                    CopyStatus::Refused
+                });
+            });
         })
     };
     use_effect_with((), {
@@ -34,14 +48,14 @@ pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
         move |()| copy.emit(())
     });
 
-    let status = match *copied {
-        Some(true) => props.copied,
-        Some(false) => props.not_copied,
-        None => "",
+    let message = match *status {
+        CopyStatus::Pending => "",
+        CopyStatus::Copied => props.copied,
+        CopyStatus::Refused => props.not_copied,
     };
     html! {
         <>
-            <p aria-live="polite" data-part="copied">{ status }</p>
+            <p aria-live="polite" data-part="copied">{ message }</p>
             { snippet(t!("page-link"), "link", props.link.clone()) }
             <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
         </>

@@ -1,4 +1,5 @@
-//! The buttons and the text below a figure. The first screen shares some of them.
+//! The buttons and the text below a *figure*: an embed whose main button plays a scenario from one
+//! caption to the next. The first screen shares some of them.
 
 use raftworks_scenario::Run;
 use raftworks_sim::Action;
@@ -42,7 +43,6 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
     }
 }
 
-/// Returns the label of the main button, and the text below it.
 fn label_and_text(playback: &Playback) -> (String, String) {
     match playback.figure() {
         Some((figure, Phase::At(index))) if !playback.has_stop() => {
@@ -54,7 +54,10 @@ fn label_and_text(playback: &Playback) -> (String, String) {
             let (label, _) = experiment(playback.run());
             (label, headline + " " + &details)
         }
-        _ => (t!("player-skip").to_owned(), String::new()),
+        // The figure is playing toward a step, or has yet to be opened.
+        Some((_, Phase::At(_) | Phase::Before(_))) | None => {
+            (t!("player-skip").to_owned(), String::new())
+        }
     }
 }
 
@@ -65,7 +68,8 @@ fn press(playback: &mut Playback) {
     }
 }
 
-/// Returns the label and the command of the main button once the user has left the script.
+/// Returns the label and the command of the main button once the user has left the script: heal the
+/// network if a link is cut, or else write a value.
 pub(crate) fn experiment(run: &Run) -> (String, UiCommand) {
     if has_cut_links(run.world()) {
         let heal = UiCommand::Act(vec![Action::Heal]);
@@ -110,6 +114,7 @@ fn icon_button(
 /// Renders the link to Explore, if there is a hosted playground.
 fn explore_link(player: &Player) -> Html {
     let href = player.link();
+    // Without a hosted playground, the link is only a fragment.
     if href.starts_with('#') {
         return Html::default();
     }

@@ -50,8 +50,9 @@ where
     use_view_model(player, UpdateRate::Throttled, player.clone(), make)
 }
 
-/// Returns whether Explore's column has the faults, the repairs and the history. A scenario's
-/// captions and a learner's own cluster need that room for their text.
+/// Returns whether Explore is in *free play*, where the column beside the cluster has buttons for
+/// faults and repairs, and the history of the run. A narrated scenario and a live cluster need that
+/// column for their text.
 #[hook]
 pub fn use_free_play(ui: &UiContext) -> bool {
     let is_free = use_player(&ui.player, |player, run, _| {
@@ -112,7 +113,8 @@ pub fn use_focus_rescue(container: &'static str, fallbacks: &'static [&'static s
     }
 
     use_effect(move || {
-        let is_lost = had_focus.take().is_some_and(|focused| !is_shown(&focused));
+        let previous = had_focus.take();
+        let is_lost = previous.is_some_and(|focused| !is_shown(&focused));
         if is_lost
             && find_shown(":focus").is_none()
             && let Some(fallback) = fallbacks.iter().copied().find_map(find_shown)

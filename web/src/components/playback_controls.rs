@@ -93,7 +93,6 @@ pub fn UndoButtons(ui: &UiContext) -> Html {
     html! { <div class="history">{ for undo.into_iter().chain(redo) }</div> }
 }
 
-/// Renders Undo or Redo. `title` names the step that it affects.
 fn history_button(
     ui: &UiContext,
     name: &'static str,
@@ -116,7 +115,6 @@ fn history_button(
     }
 }
 
-/// Renders the buttons that move by one event or to the next change. A challenge has none.
 fn stepping_buttons(props: &PlaybackControlsProps, is_challenge: bool) -> Html {
     let ui = &props.ui;
     html! {

@@ -73,7 +73,6 @@ pub(crate) fn use_question(player: &Player) -> Html {
     }
 }
 
-/// Focuses the first choice, unless the user is working elsewhere.
 fn focus_first_choice(container: &NodeRef) {
     if let Some(container) = container.cast::<HtmlElement>()
         && !platform::has_focus_elsewhere(&container)
@@ -123,6 +122,7 @@ fn choice(
     let (class, mark) = match answer {
         Some(_) if is_correct => ("choice right", '✓'),
         Some(_) if is_chosen => ("choice wrong", '✗'),
+        // The other choices keep their letter: A, B, C and so on.
         _ => ("choice", char::from(b'A' + index as u8)),
     };
 

@@ -30,7 +30,6 @@ pub struct StepControlsProps {
     pub is_chapter: bool,
 }
 
-/// The state of the buttons.
 #[derive(PartialEq)]
 struct StepView {
     position: StepPosition,
@@ -88,7 +87,6 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
     }
 }
 
-/// Renders Next alone, and only while playback waits for the user.
 fn prompt_controls(player: &Player, view: &StepView) -> Html {
     let player = player.clone();
     let onclick = move |_: MouseEvent| player.update(Playback::skip_prompt);
@@ -161,6 +159,7 @@ fn next_class(view: &StepView) -> Classes {
 
 fn position_label(position: StepPosition) -> String {
     match (position.number, position.count) {
+        // Steps count from 1, so the playhead is before the first.
         (0, _) => String::new(),
         (step, Some(steps)) => t!("player-step-of", step, steps),
         (step, None) => t!("player-step", step),

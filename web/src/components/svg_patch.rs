@@ -25,11 +25,12 @@ const MAX_POOLED: usize = 400;
 /// The mounted elements of one drawing, and a pool of reusable ones.
 #[derive(Default)]
 pub(super) struct SvgPatcher {
+    /// In document order, which is also the order of the poses.
     mounted: Vec<MountedPart>,
+    /// Detached elements of transient parts, the most recently removed first.
     pool: VecDeque<MountedPart>,
 }
 
-/// A part and its DOM element.
 struct MountedPart {
     part: Rc<SvgPart>,
     element: Element,
@@ -40,25 +41,27 @@ impl SvgPatcher {
     /// Updates the DOM to match `parts`. Parts that were already present must keep their relative
     /// order.
     pub(super) fn patch(&mut self, svg: &Element, parts: Vec<Rc<SvgPart>>) {
-        let mut rest = VecDeque::from(std::mem::take(&mut self.mounted));
+        let mut unmatched = VecDeque::from(std::mem::take(&mut self.mounted));
         for part in parts {
             let is_same_part = |mounted: &MountedPart| {
                 Rc::ptr_eq(&mounted.part, &part) || mounted.part.key == part.key
             };
-            if let Some(index) = rest.iter().position(is_same_part) {
+            if let Some(index) = unmatched.iter().position(is_same_part) {
                 // Parts keep their order, so those before the match cannot appear later.
-                rest.drain(..index).for_each(|removed| self.remove(removed));
-                let mounted = rest.pop_front();
+                unmatched
+                    .drain(..index)
+                    .for_each(|removed| self.remove(removed));
+                let mounted = unmatched.pop_front();
                 self.mounted
                     .extend(mounted.map(|mounted| mounted.update(part)));
             } else if let Some(new) = self.element_for(part) {
-                let next = rest.front().map(|next| &*next.element);
+                let next = unmatched.front().map(|next| &*next.element);
                 let _ = svg.insert_before(&new.element, next);
                 self.mounted.push(new);
             }
         }
 
-        rest.drain(..).for_each(|removed| self.remove(removed));
+        unmatched.drain(..).for_each(|removed| self.remove(removed));
     }
 
     fn remove(&mut self, removed: MountedPart) {
@@ -69,7 +72,6 @@ impl SvgPatcher {
         }
     }
 
-    /// Returns a pooled element with the markup of `part`, or else a new one.
     fn element_for(&mut self, part: Rc<SvgPart>) -> Option<MountedPart> {
         let has_same_markup =
             |spare: &MountedPart| part.is_transient && spare.part.markup == part.markup;
@@ -87,7 +89,7 @@ impl SvgPatcher {
         }
     }
 
-    /// Returns the function of the part that contains `element`.
+    /// Returns the control that contains `element`, or `None` if its part is not interactive.
     pub(super) fn control(&self, element: &Element) -> Option<Control> {
         self.mounted
             .iter()
@@ -97,7 +99,6 @@ impl SvgPatcher {
     }
 }
 
-/// Sets an attribute, ignoring errors.
 fn set_attribute(element: &Element, name: &str, value: &str) {
     let _ = element.set_attribute(name, value);
 }
@@ -145,14 +146,19 @@ impl MountedPart {
 
         let before = std::mem::replace(&mut self.part, part);
         self.write_attributes(Some(&before));
-        if before.markup != self.part.markup && self.patch_children(&before).is_none() {
+        if before.markup == self.part.markup {
+            return self;
+        }
+
+        let patched = self.patch_children(&before);
+        if patched.is_none() {
             self.element.set_inner_html(&self.part.markup);
         }
         self
     }
 
-    /// Writes the attributes that differ from those of the part `before`.
     fn write_attributes(&self, before: Option<&SvgPart>) {
+        // A new element has no attributes, which is what empty values stand for.
         let old = before.map(attributes).unwrap_or_default();
         for ((name, value), (_, old_value)) in attributes(&self.part).into_iter().zip(old) {
             if value != old_value {
@@ -172,7 +178,6 @@ impl MountedPart {
         }
     }
 
-    /// Sets an attribute, or removes it if `value` is empty.
     fn write_attribute(&self, name: &str, value: &str) {
         if value.is_empty() {
             let _ = self.element.remove_attribute(name);
@@ -207,6 +212,7 @@ impl MountedPart {
             Pose::Fixed => {}
             Pose::At(at, opacity) => {
                 self.write_attribute("transform", &translate(at));
+                // Opaque is the default, so it is written only to end a fade.
                 if opacity < 1.0 || matches!(before, Pose::At(_, ..1.0)) {
                     self.write_attribute("opacity", &Fixed(opacity, 2).to_string());
                 }

@@ -178,6 +178,7 @@ impl Scrubber {
         self.player.pause();
 
         if let Some(event_number) = self.label_at(event) {
+            // Events count from 0, so this shows the state right after the event.
             return self.player.seek(event_number + 1);
         }
 
@@ -199,7 +200,6 @@ impl Scrubber {
         *self.is_dragging.borrow_mut() = false;
     }
 
-    /// Seeks toward the time under the pointer.
     fn scrub(&self, event: &PointerEvent) {
         let Some(at) = self.position(event) else {
             return;
@@ -209,7 +209,7 @@ impl Scrubber {
         scrub_to(&self.player, self.start_us + (fraction * length_us) as u64);
     }
 
-    /// Returns the number of the event whose label is under the pointer, if any.
+    /// Returns the event number of the label under the pointer.
     fn label_at(&self, event: &PointerEvent) -> Option<u64> {
         if !self.has_labels {
             return None;

@@ -12,12 +12,11 @@ use yew::prelude::*;
 
 use crate::player::{Playback, Player};
 
-/// The distance from the ends of the axis at which the marker stops.
+/// The distance from the ends of the axis at which the marker stops, in units of the drawing.
 const MARGIN: f64 = 1.0;
-/// The smallest movement that is written to the DOM.
+/// Movements up to this distance are too small to see, and are not written to the DOM.
 const MIN_MOVEMENT: f64 = 0.04;
 
-/// Renders the playhead.
 pub(super) fn playhead_marker(marker: NodeRef) -> Html {
     html! {
         <g ref={marker} class="playhead"><line y1="19" y2="45" /></g>
@@ -34,17 +33,17 @@ pub(super) fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64
 
     use_effect_with(key, move |(player, ..)| {
         let length_us = end_us.saturating_sub(start_us).max(1) as f64;
-        // No marker is at a negative position, so the first frame always draws.
-        let drawn_x = Cell::new(-1.0_f64);
+        let drawn_x = Cell::new(None::<f64>);
         let sink = move |_: &Run, pacer: &Pacer| {
             let progress = pacer.now().0.saturating_sub(start_us) as f64 / length_us;
             let x = (progress * width).clamp(MARGIN, (width - MARGIN).max(MARGIN));
 
             // Compare with the drawn position, so that small movements add up.
-            if (drawn_x.get() - x).abs() > MIN_MOVEMENT
-                && let Some(marker) = marker.cast::<Element>()
-            {
-                drawn_x.set(x);
+            let has_moved = drawn_x
+                .get()
+                .is_none_or(|drawn| (drawn - x).abs() > MIN_MOVEMENT);
+            if has_moved && let Some(marker) = marker.cast::<Element>() {
+                drawn_x.set(Some(x));
                 let _ = marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
             }
         };

@@ -14,7 +14,6 @@ use super::playback_controls::UndoButtons;
 use super::{UiContext, use_free_play, use_view_model};
 use crate::player::UpdateRate;
 
-/// The part of the run that the buttons depend on.
 #[derive(PartialEq)]
 struct ToolbarView {
     clients: Vec<ClientButtons>,
@@ -39,7 +38,7 @@ pub fn Toolbar(ui: &UiContext) -> Html {
     });
     let (key, value) = &view.next_write;
 
-    // Heal is among the repairs in the column, unless a caption or a panel has taken their place.
+    // In free play, the column beside the cluster offers Heal, unless a panel covers it.
     let has_panel = ui.state.panel.is_some() || ui.state.selection != Selection::Nothing;
     let has_repairs = use_free_play(ui) && !has_panel;
 

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, format};
 use raftworks_view::editor::{
-    EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
+    EditorView, Segment, completion_suffix, completions, editor, error_range_utf16, labels,
 };
 use raftworks_view::t;
 use wasm_bindgen::JsCast;
@@ -26,7 +26,6 @@ const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
 
-/// The local storage keys of a [`Draft`].
 const ORIGINAL_KEY: &str = "raftworks-draft-of";
 const EDITED_KEY: &str = "raftworks-draft";
 
@@ -36,7 +35,6 @@ const EDITED_KEY: &str = "raftworks-draft";
 #[derive(Clone, PartialEq)]
 pub(crate) struct Draft(Rc<RefCell<Option<Edits>>>);
 
-/// The text of a scenario, before and after the user's edits.
 #[derive(PartialEq)]
 struct Edits {
     original: String,
@@ -207,8 +205,6 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// Fills the text area when the dialog opens: with the current scenario's draft if there is one,
-/// and otherwise with its text.
 #[hook]
 fn use_initial_text(state: &EditorState, props: &EditorProps) {
     let state = state.clone();
@@ -284,8 +280,8 @@ fn text_area(state: &EditorState, props: &EditorProps, run: &Callback<()>) -> Ht
 }
 
 /// Renders a line of the layer that underlines errors. The style sheet numbers it.
-fn marked_line(segments: &[(String, bool)]) -> Html {
-    let segment = |(text, is_error): &(String, bool)| {
+fn marked_line(segments: &[Segment]) -> Html {
+    let segment = |Segment { text, is_error }: &Segment| {
         html! { <span class={is_error.then_some("wrong")}>{ text }</span> }
     };
     html! { <span class="editor-line">{ for segments.iter().map(segment) }</span> }
@@ -330,7 +326,6 @@ fn on_key(state: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// Renders the completions for the cursor position.
 fn render_completions(state: &EditorState) -> Html {
     let Contents { text, cursor } = &*state.contents;
     let offered = completions(text, *cursor);

@@ -122,7 +122,6 @@ fn title_bar(title: &'static str, close: &Callback<()>) -> Html {
     }
 }
 
-/// Renders the Share dialog for whatever the playground shows. `share_code` is the Build tab's.
 fn share_body(ui: &UiContext, share_code: &Html) -> Html {
     if ui.state.tab == Tab::Build {
         share_code.clone()
@@ -186,18 +185,18 @@ fn on_closed_by_browser(is_closing: Rc<RefCell<bool>>, close: &Callback<()>) -> 
     let close = close.clone();
     Callback::from(move |_: Event| {
         // If we closed it ourselves, another dialog may have been requested since.
-        if !is_closing.take() {
+        let was_closed_by_us = is_closing.take();
+        if !was_closed_by_us {
             close.emit(());
         }
     })
 }
 
-/// Returns the click handler that closes the dialog. A click on the backdrop has the `<dialog>`
-/// element itself as its target.
 fn on_backdrop_click(dialog_ref: &NodeRef, close: &Callback<()>) -> Callback<MouseEvent> {
     let dialog_ref = dialog_ref.clone();
     let close = close.clone();
     Callback::from(move |event: MouseEvent| {
+        // A click on the backdrop has the `<dialog>` element itself as its target.
         let target = event.target_dyn_into::<web_sys::Element>();
         if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
             close.emit(());
@@ -205,7 +204,6 @@ fn on_backdrop_click(dialog_ref: &NodeRef, close: &Callback<()>) -> Callback<Mou
     })
 }
 
-/// Returns a click handler that closes the dialog and then runs `command`.
 fn close_and_run(ui: &UiContext, command: UiCommand) -> Callback<MouseEvent> {
     let run = ui.run.clone();
     Callback::from(move |_: MouseEvent| {

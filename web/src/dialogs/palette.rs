@@ -23,6 +23,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     let field = use_node_ref();
     let list = use_node_ref();
     let query = use_state_eq(platform::take_type_ahead);
+    // The row that the arrow keys have moved to since the last input.
     let chosen = use_state_eq(|| None::<usize>);
     let answers = use_answers(&query);
     let commands = use_memo((), |()| available_commands(ui));
@@ -33,7 +34,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         .player
         .with(|run, _| search(run.world(), &commands, &query));
     let mut matches = results.items;
-    // The query itself may be an action.
+    // A query that is a scenario line adds an item of its own, which may not be on offer here.
     matches.retain(|item| ui.offers(&item.command));
 
     // After a mistake in a scenario line, Enter must not leave the page for an answer.
@@ -48,9 +49,11 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         Some(index) if !rows.is_empty() => Some(format!("found-{index}")),
         _ => None,
     };
-    let nothing_found = match *answers {
-        Some(_) => t!("palette-nothing-found"),
-        None => t!("palette-answers-failed"),
+    let has_download_failed = answers.is_none();
+    let nothing_found = if has_download_failed {
+        t!("palette-answers-failed")
+    } else {
+        t!("palette-nothing-found")
     };
 
     let onfocus = on_focus(&field, query.setter());
@@ -102,7 +105,6 @@ fn merge_rows(matches: Vec<CommandItem>, answers: &[Answer], query: &str) -> Vec
     rows
 }
 
-/// Renders the row at `index`, preceded by its heading if the previous row has a different one.
 fn list_item(ui: &UiContext, rows: &[Row], index: usize, selected: Option<usize>) -> Html {
     let row = &rows[index];
     let has_heading = rows[..index].last().map(Row::heading) != Some(row.heading());
@@ -154,7 +156,6 @@ fn on_input(
     })
 }
 
-/// Returns the key handler: Up and Down choose a row, and Enter opens the selected one.
 fn on_key(
     ui: &UiContext,
     rows: Vec<Row>,
@@ -195,7 +196,6 @@ fn use_initial_query(field: &NodeRef, query: &str) {
     });
 }
 
-/// Keeps the selected row in view while the arrow keys move through the list.
 #[hook]
 fn use_scroll_to_chosen(list: &NodeRef, chosen: Option<usize>) {
     let list = list.clone();
@@ -229,7 +229,6 @@ fn use_answers(query: &str) -> UseStateHandle<Option<Vec<Answer>>> {
     found
 }
 
-/// A search result.
 #[derive(Clone)]
 enum Row {
     Command(CommandItem),

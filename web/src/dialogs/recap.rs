@@ -48,7 +48,6 @@ pub(super) fn recap(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders a rule, with a button that opens its chapter.
 fn line(ui: &UiContext, text: &'static str, chapter: usize) -> Option<Html> {
     let file = chapter_file(chapter)?;
     let onclick = close_and_run(ui, UiCommand::OpenScenario(file.key));

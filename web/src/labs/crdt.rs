@@ -41,6 +41,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
         let run = Run::new(Arc::new(scenario.clone()), scenario.seed);
         Some((scenario, compare(parameters.app, run)))
     });
+    // The time of the drawing, in percent of the run. It starts at the end.
     let percent = use_state_eq(|| 100);
     let Some((scenario, comparison)) = &*result else {
         return Html::default();
@@ -163,7 +164,6 @@ impl CachedComparison {
     }
 }
 
-/// Cache for the comparison of the most recent run.
 #[derive(Default)]
 struct ComparisonCache(RefCell<Option<CachedComparison>>);
 

@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::page::{LabPage, explore_button, library_note, table};
-use super::trial_scheduler::use_answer;
+use super::trial_scheduler::{Status, use_answer};
 use crate::components::caption::prose;
 use crate::components::{UiContext, use_size};
 use crate::platform;
@@ -41,7 +41,8 @@ fn FormLab(props: &FormLabProps) -> Html {
     let inputs = Inputs::of(form, &ui.state);
     let asked = use_memo(inputs.clone(), form.ask);
     let scenario = use_memo(inputs.clone(), |_| (*asked).as_ref().ok()?.scenario());
-    let (answer, percent_done) = use_answer(&inputs, &asked);
+    let status = use_answer(&inputs, &asked);
+    let is_busy = matches!(status, Status::Measuring(_));
 
     let error = (*asked).as_ref().err();
     let fields = form.fields.iter().filter(|field| field.applies(&inputs));
@@ -69,24 +70,23 @@ fn FormLab(props: &FormLabProps) -> Html {
             action={explore_button(ui, (*scenario).clone())}
             book_page={form.book_page}
         >
-            <div data-part="answer" aria-live="polite" aria-busy={percent_done.is_some().to_string()}>
+            <div data-part="answer" aria-live="polite" aria-busy={is_busy.to_string()}>
                 if let Some(error) = error {
                     <p id={ERROR_ID} class="lab-result">{ error_message(form, error) }</p>
-                } else if let Some(percent) = percent_done {
+                } else if let Status::Measuring(percent) = status {
                     <p class="lab-result quiet">{ raftworks_labs::t!("form-measuring", percent) }</p>
-                } else if let Some(answer) = &answer {
+                } else if let Status::Answered(answer) = &status {
                     <h2 class="lab-result">{ prose(&answer.headline) }</h2>
                     { for answer.details.iter().map(|detail| html! { <p>{ prose(detail) }</p> }) }
                 }
             </div>
-            if let Some(answer) = &answer {
+            if let Status::Answered(answer) = &status {
                 { evidence(form, answer) }
             }
         </LabPage>
     }
 }
 
-/// Renders a field with its label.
 fn control(
     props: &FormLabProps,
     inputs: &Inputs,
@@ -127,7 +127,7 @@ fn control(
 pub(super) struct ControlProps {
     pub(super) name: &'static str,
     pub(super) value: String,
-    /// The value and the label of each choice.
+    /// The value and the label of each choice of a menu. A text box has none.
     pub(super) choices: Vec<(AttrValue, AttrValue)>,
     pub(super) is_invalid: bool,
     pub(super) on_change: Callback<String>,

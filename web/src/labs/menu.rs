@@ -7,7 +7,8 @@ use yew::prelude::*;
 use super::form::Control;
 use crate::components::UiContext;
 
-/// Renders a menu. Each item has a label, and the parameters that choosing it leads to.
+/// Renders a menu. Each item has a label, and the parameters that choosing it leads to. A label is
+/// also the value of its `<option>`, so the labels must differ.
 pub(super) fn menu<P: LabParameters>(
     ui: &UiContext,
     name: &'static str,
@@ -16,6 +17,7 @@ pub(super) fn menu<P: LabParameters>(
 ) -> Html {
     let current = P::of(&ui.state);
     let selected = items.iter().find(|(_, parameters)| *parameters == current);
+    // If no item has the current parameters, the empty value leaves the menu without a selection.
     let value = selected.map(|(text, _)| text.clone()).unwrap_or_default();
     let choices: Vec<(AttrValue, AttrValue)> = items
         .iter()

@@ -17,46 +17,61 @@ const MAX_WORKERS: usize = 8;
 /// The shortest interval between two renders of the progress.
 const RENDER_INTERVAL_MS: u32 = 100;
 
-/// Returns the answer to the question that `inputs` ask, or else the progress toward it in percent.
-/// Invalid inputs have neither.
-#[hook]
-pub(super) fn use_answer(
-    inputs: &Inputs,
-    asked: &Rc<Asked>,
-) -> (Option<Rc<Answer>>, Option<usize>) {
-    let render = use_force_update();
-    let scheduler = use_memo((), |()| Scheduler::new(render));
-    let question = (**asked).as_ref().ok();
-
-    // Not an effect: this very render must not pair the new inputs with the old results.
-    use_memo(inputs.clone(), |_| {
-        let runner = match question {
-            Some(question) => Runner::new(&question.series()),
-            None => Runner::default(),
-        };
-        scheduler.start(runner);
-    });
-
-    let percent = scheduler.runner.borrow().percent_done();
-    let is_done = percent == 100;
-    let answer = use_memo((inputs.clone(), is_done), |_| {
-        if !is_done {
-            return None;
-        }
-        Some(Rc::new(
-            question?.answer(&scheduler.runner.take().into_results()),
-        ))
-    });
-    ((*answer).clone(), (!is_done).then_some(percent))
+/// How far a lab is from its answer.
+pub(super) enum Status {
+    /// The inputs are invalid, so there is nothing to measure.
+    Invalid,
+    /// Trials are running. This is the share of their jobs that have finished, in percent.
+    Measuring(usize),
+    Answered(Rc<Answer>),
 }
 
-/// Hands the jobs of the current question to workers, and collects their results.
+/// Runs the trials of `asked`, the question that `inputs` ask, and starts over when they change.
+#[hook]
+pub(super) fn use_answer(inputs: &Inputs, asked: &Rc<Asked>) -> Status {
+    let render = use_force_update();
+    let scheduler = use_memo((), |()| Scheduler::new(render));
+    // The trials in `scheduler`, and then `cached_answer`, belong to `started_inputs`.
+    let started_inputs = use_mut_ref(|| None::<Inputs>);
+    let cached_answer = use_mut_ref(|| None::<Rc<Answer>>);
+    let question = (**asked).as_ref().ok();
+
+    // An effect would run only after this render had paired the new inputs with the old results.
+    let has_new_inputs = started_inputs.borrow().as_ref() != Some(inputs);
+    if has_new_inputs {
+        started_inputs.replace(Some(inputs.clone()));
+        cached_answer.replace(None);
+        scheduler.start(match question {
+            Some(question) => Runner::new(&question.series()),
+            // There are no trials to run, but those of the previous question must stop.
+            None => Runner::default(),
+        });
+    }
+
+    let Some(question) = question else {
+        return Status::Invalid;
+    };
+    if let Some(answer) = &*cached_answer.borrow() {
+        return Status::Answered(Rc::clone(answer));
+    }
+    if scheduler.has_unfinished_jobs() {
+        return Status::Measuring(scheduler.runner.borrow().percent_done());
+    }
+
+    let answer = Rc::new(question.answer(&scheduler.take_results()));
+    cached_answer.replace(Some(Rc::clone(&answer)));
+    Status::Answered(answer)
+}
+
 struct Scheduler {
+    /// The jobs of the current question, until [`Scheduler::take_results`] removes them.
     runner: RefCell<Runner>,
     /// The workers, each with the number of its job in `runner`.
     pool: RefCell<WorkerPool<TrialWorker, usize>>,
     /// Whether the remaining jobs run on the main thread, because a worker failed or did not start.
+    /// Responses of the other workers are then ignored.
     has_failed: Cell<bool>,
+    /// Runs the next job on the main thread.
     next_job: TaskTimer,
     next_render: TaskTimer,
     render: UseForceUpdateHandle,
@@ -75,20 +90,32 @@ impl Scheduler {
     }
 
     fn start(self: &Rc<Self>, runner: Runner) {
-        // Workers that are busy with the previous question are terminated. Idle ones are reused.
-        let is_busy = self.runner.replace(runner).unfinished_job().is_some();
-        if self.has_failed.take() || is_busy {
+        // The pool is reused only if all its workers are idle and healthy. A busy one would report
+        // a job of the previous question.
+        let needs_new_pool = self.has_failed.get() || self.has_unfinished_jobs();
+        self.runner.replace(runner);
+        self.has_failed.set(false);
+
+        if needs_new_pool {
             self.next_job.cancel();
             self.pool.replace(new_pool());
         }
         self.dispatch();
     }
 
-    /// Sends a job to each idle worker, until no job is left.
+    fn has_unfinished_jobs(&self) -> bool {
+        self.runner.borrow().unfinished_job().is_some()
+    }
+
+    fn take_results(&self) -> Vec<Vec<Trial>> {
+        self.runner.take().into_results()
+    }
+
     fn dispatch(self: &Rc<Self>) {
         let mut pool = self.pool.borrow_mut();
         for slot in pool.idle_slots() {
-            let Some((number, batch)) = self.runner.borrow_mut().next_job() else {
+            let job = self.runner.borrow_mut().next_job();
+            let Some((number, batch)) = job else {
                 return;
             };
             match pool.assign(slot, number, || self.start_worker(slot)) {

@@ -60,7 +60,7 @@ fn branch_row(player: &Player, branch: &BranchView) -> Html {
     let origin = branch
         .forked_from
         .as_ref()
-        .map(|(name, at)| app::branches::fork_label(name, *at));
+        .map(|fork| app::branches::fork_label(&fork.parent_name, fork.time_us));
     let class = classes!(
         "branch",
         branch.current.then_some("current"),

@@ -20,7 +20,7 @@ const HALO_WIDTH_PX: f64 = 3.5;
 pub(super) struct PaletteCache {
     /// The value of [`platform::theme`] for which the colors were read.
     theme: (Option<String>, bool),
-    /// A CSS color for each entry of [`PAINTS`].
+    /// A CSS color for each entry of [`PAINTS`]. Empty until [`paint`] first refreshes the cache.
     colors: Vec<String>,
 }
 
@@ -33,6 +33,7 @@ impl PaletteCache {
         }
     }
 
+    /// Returns "" for a color that has not been read. A canvas ignores that as a style.
     fn color(&self, paint: Paint) -> &str {
         self.colors.get(paint.index()).map_or("", String::as_str)
     }
@@ -79,7 +80,8 @@ fn paint_shapes(context: &CanvasRenderingContext2d, list: &DisplayList, palette:
             add_to_path(context, shape);
         }
 
-        if style.width_tenths == 0 {
+        let is_filled = style.width_tenths == 0;
+        if is_filled {
             context.set_fill_style_str(palette.color(style.paint));
             context.fill();
         } else {

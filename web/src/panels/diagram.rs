@@ -29,6 +29,10 @@ const WHEEL_ZOOM_DIVISOR: f64 = 600.0;
 const MAX_WHEEL_STEP: f64 = 0.2;
 /// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
 const DRAG_THRESHOLD_PX: f64 = 4.0;
+/// A narrower canvas is not painted, such as one that has not been measured yet.
+const MIN_WIDTH_PX: f64 = 2.0;
+/// The value of `MouseEvent.button` for the main, usually left, button.
+const MAIN_BUTTON: i16 = 0;
 /// The distance by which a finger and a mouse may miss an item, in CSS pixels.
 const TOUCH_REACH_PX: f64 = 18.0;
 const MOUSE_REACH_PX: f64 = 9.0;
@@ -66,7 +70,8 @@ pub(super) struct Diagram {
     palette: RefCell<PaletteCache>,
 }
 
-/// A pressed pointer, which is a click until it has moved far enough.
+/// A pressed pointer, which is a click until it has moved far enough. `x` is where a click began,
+/// or where a drag was last seen, in CSS pixels.
 #[derive(Clone, Copy)]
 enum Press {
     Click { x: f64 },
@@ -155,17 +160,19 @@ impl Diagram {
 
     fn paint(&self, run: &Run, now: Time) {
         let (width, _) = self.size.get();
-        if width < 2.0 {
+        if width < MIN_WIDTH_PX {
             return;
         }
 
-        // While the playhead rests, the user can look elsewhere.
         let mut window = self.window.get();
         let followed_us = self.chart.followed_us(run, now);
-        if self.followed_us.get().is_none() {
+        let previous_us = self.followed_us.replace(Some(followed_us));
+        if previous_us.is_none() {
             window.span = width * self.chart.initial_us_per_px();
         }
-        if self.followed_us.replace(Some(followed_us)) != Some(followed_us) {
+
+        // The window follows only a time that moves, so that a paused user can look elsewhere.
+        if previous_us != Some(followed_us) {
             window.reveal(followed_us as f64);
             self.window.set(window);
         }
@@ -178,7 +185,6 @@ impl Diagram {
 
 /// Input.
 impl Diagram {
-    /// Returns an event handler that calls `handle` with this diagram.
     pub(super) fn handler<E>(
         self: &Rc<Self>,
         handle: impl Fn(&Diagram, &E) + 'static,
@@ -190,8 +196,9 @@ impl Diagram {
     /// Highlights `item`, and lets the component describe it.
     pub(super) fn point_at(&self, item: Option<u64>) {
         let mut highlight = self.highlight.get();
-        highlight.hover = item;
-        if self.highlight.replace(highlight) != highlight {
+        if highlight.hover != item {
+            highlight.hover = item;
+            self.highlight.set(highlight);
             self.component.force_update();
         }
     }
@@ -226,7 +233,7 @@ impl Diagram {
 
     fn on_press(&self, event: &PointerEvent) {
         if let Some(canvas) = self.canvas.cast::<Element>()
-            && event.button() == 0
+            && event.button() == MAIN_BUTTON
         {
             let x = event.offset_x().into();
             self.press.set(Some(Press::Click { x }));
@@ -248,9 +255,11 @@ impl Diagram {
 
     /// Handles a click by seeking to the nearest item, or else to the time under the pointer.
     fn on_release(&self, event: &PointerEvent, select: &Callback<Selection>) {
-        let Some(Press::Click { .. }) = self.press.take() else {
+        let press = self.press.take();
+        if !matches!(press, Some(Press::Click { .. })) {
             return;
-        };
+        }
+
         let item = self.item_at(event);
         let time_us = self.position_at(event) as u64;
         let destination = self

@@ -9,7 +9,9 @@ use std::rc::Rc;
 
 use raftworks_sim::ServerId;
 use raftworks_view::panels::events::filter::EventCategory;
-use raftworks_view::panels::events::{CaptionCache, EventRow, EventsView, events, search};
+use raftworks_view::panels::events::{
+    CaptionCache, EventRow, EventsView, ListWindow, events, search,
+};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -21,6 +23,8 @@ use crate::player::{Player, UpdateRate};
 
 /// The element ID of the filter's text field.
 const TEXT_FIELD_ID: &str = "event-filter-text";
+/// The rows that two consecutive pages have in common, for Page Up and Page Down.
+const PAGE_OVERLAP_ROWS: u64 = 2;
 
 /// Returns the row height in CSS pixels, which must match the style sheet. It fits two lines, and
 /// a touch target on a touchscreen.
@@ -45,8 +49,12 @@ pub(crate) fn EventList(ui: &UiContext) -> Html {
     let list = use_list(event_row_px());
     let captions = use_memo((), |()| RefCell::new(CaptionCache::default()));
 
-    let row_px = list.rows(0).row_px;
-    let key = (player.clone(), captions, (*list.first, list.count, row_px));
+    let window = ListWindow {
+        first: *list.first,
+        count: list.count,
+        row_px: list.row_px,
+    };
+    let key = (player.clone(), captions, window);
     let view = use_view_model(player, UpdateRate::Throttled, key, |key, run, _| {
         let (player, captions, window) = key;
         let generation = player.generation();
@@ -166,7 +174,7 @@ fn list_key_handler(
     Callback::from(move |event: KeyboardEvent| {
         let at = cursor.or(view.current).unwrap_or(view.first);
         let last = view.total.saturating_sub(1);
-        let page = rows.visible.saturating_sub(2).max(1);
+        let page = rows.visible.saturating_sub(PAGE_OVERLAP_ROWS).max(1);
 
         let next = match event.key().as_str() {
             "ArrowDown" => (at + 1).min(last),
@@ -245,6 +253,7 @@ fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html 
     let player = player.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(menu) = event.target_dyn_into::<HtmlSelectElement>() {
+            // The option for all servers has an empty value, which is no number.
             let server = menu.value().parse().ok().map(ServerId);
             player.edit_filter(|filter| filter.server = server);
         }
@@ -264,15 +273,13 @@ fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html 
     }
 }
 
-/// Renders the menu of the kinds of event.
 fn kind_menu(player: &Player, chosen: Option<EventCategory>) -> Html {
     let player = player.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(menu) = event.target_dyn_into::<HtmlSelectElement>() {
-            let label = menu.value();
-            let category = EventCategory::ALL
-                .into_iter()
-                .find(|category| category.label() == label);
+            // The first option stands for all kinds, and the categories follow it.
+            let index = usize::try_from(menu.selected_index() - 1).ok();
+            let category = index.and_then(|index| EventCategory::ALL.get(index).copied());
             player.edit_filter(|filter| filter.category = category);
         }
     });

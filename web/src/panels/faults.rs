@@ -27,26 +27,28 @@ struct FaultButton {
     label: String,
     /// The second line: a fault's health note, or the object of a repair.
     note: String,
-    /// The state of a button that is a switch.
+    /// The position of a switch, or `None` for an ordinary button.
     is_on: Option<bool>,
-    /// Empty if the button is disabled.
-    actions: Vec<Action>,
+    /// `None` disables the button.
+    command: Option<UiCommand>,
 }
 
 fn buttons(world: &ScenarioWorld) -> Vec<FaultButton> {
     let mut buttons = Vec::new();
-    for mut fault in common_faults(world) {
-        let mut note = None;
-        match refusal(world, &fault.actions) {
-            Some(_) => fault.actions.clear(),
-            None => note = health_note(world, &fault.actions),
-        }
+    for fault in common_faults(world) {
+        let (note, command) = match refusal(world, &fault.actions) {
+            Some(_) => (None, None),
+            None => (
+                health_note(world, &fault.actions),
+                command_for(fault.actions),
+            ),
+        };
         buttons.push(FaultButton {
             key: fault.key,
             label: fault.label,
             note: note.unwrap_or_default(),
             is_on: fault.is_on,
-            actions: fault.actions,
+            command,
         });
     }
 
@@ -55,14 +57,20 @@ fn buttons(world: &ScenarioWorld) -> Vec<FaultButton> {
         label: repair.verb.to_owned(),
         note: repair.object,
         is_on: None,
-        actions: repair.actions,
+        command: command_for(repair.actions),
     }));
     buttons
 }
 
+fn command_for(actions: Vec<Action>) -> Option<UiCommand> {
+    if actions.is_empty() {
+        return None;
+    }
+    Some(UiCommand::Act(actions))
+}
+
 impl FaultButton {
     fn render(&self, ui: &UiContext) -> Html {
-        let is_enabled = !self.actions.is_empty();
         // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
         html! {
             <button
@@ -71,8 +79,8 @@ impl FaultButton {
                 data-command={self.key}
                 role={self.is_on.is_some().then_some("switch")}
                 aria-checked={self.is_on.map(|is_on| is_on.to_string())}
-                aria-disabled={(!is_enabled).then_some("true")}
-                onclick={is_enabled.then(|| ui.run_on_click(UiCommand::Act(self.actions.clone())))}
+                aria-disabled={self.command.is_none().then_some("true")}
+                onclick={self.command.clone().map(|command| ui.run_on_click(command))}
             >
                 { &self.label }{ " " }<small>{ &self.note }</small>
             </button>

@@ -51,9 +51,11 @@ impl Verdict {
 #[component]
 pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| members(run.world()));
+    // The roles that the user has chosen for all servers. Empty before a choice and once applied.
     let draft = use_state(Roles::new);
 
-    // A draft is void once a server has been added, or the run is rewound to before its addition.
+    // A draft counts only while it has one role per server. Adding a server, or rewinding to before
+    // one was added, makes it void.
     let is_edited = draft.len() == view.roles.len() && *draft != view.roles;
     let roles = if is_edited { &*draft } else { &view.roles };
     let proposal = is_edited.then(|| reconfiguration(roles));
@@ -104,7 +106,6 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders the choice of roles for the server at `index`. A click updates the draft.
 fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Html {
     let (server, current) = roles[index];
     let segments = MEMBER_ROLES.map(|role| {

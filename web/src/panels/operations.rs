@@ -83,12 +83,14 @@ fn seek_to_highlight(player: &Player, diagram: &Diagram) {
     let Some(number) = diagram.highlight.get().hover else {
         return;
     };
+
+    // The moment of an operation that is nearest to time 0 is its invocation.
     if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
         player.pause_at(moment);
     }
 }
 
-/// The bars of the last frame.
+/// The bars of the last frame. `draw` stores them, so that `item_at` tests what is on screen.
 #[derive(Default)]
 struct Operations(RefCell<HistoryDiagram>);
 

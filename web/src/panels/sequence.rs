@@ -85,6 +85,7 @@ fn describe_event(run: &Run, number: u64) -> Option<String> {
 #[derive(Default)]
 struct Sequence {
     transcript: RefCell<Transcript>,
+    /// A copy of the component's state, which each render updates for the frame callback.
     unfolds_heartbeats: Cell<bool>,
 }
 
@@ -121,6 +122,7 @@ impl Chart for Sequence {
         let summaries = run.event_index()?.summaries();
         let event = run.event_at(number)?;
 
+        // A moment counts events, so the one just after event `n` is `n + 1`.
         if let EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } = event.kind
             && let Some(cause) = event.cause
             && time_us < summaries.get(cause as usize)?.time.0.midpoint(event.time.0)

@@ -40,7 +40,11 @@ fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
     let when = row
         .in_us
         .map_or(t!("panel-waits").to_owned(), upcoming::format_delay);
-    let class = classes!("next-row", row.class, is_selected.then_some("selected"));
+    let class = classes!(
+        "next-row",
+        row.kind.class(),
+        is_selected.then_some("selected")
+    );
 
     let text = html! {
         <>
@@ -66,7 +70,7 @@ fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
     };
 
     html! {
-        <li key={row.key.clone()} {class} data-next={row.class}>
+        <li key={row.key.clone()} {class} data-next={row.kind.class()}>
             { line }
             <span class="next-actions">
                 { for row.buttons.iter().map(|(kind, action)| action_button(ui, *kind, action)) }

@@ -34,7 +34,8 @@ pub(crate) struct ListHandle {
     pub first: UseStateHandle<Option<u64>>,
     /// Number of rows that fit in the container.
     pub count: u64,
-    row_px: f64,
+    /// The height of a row, in CSS pixels.
+    pub row_px: f64,
     /// Last known scroll offset, used to distinguish programmatic scrolling from the user's.
     last_scroll_top: Rc<Cell<f64>>,
 }
@@ -80,7 +81,7 @@ impl ListHandle {
         }
     }
 
-    /// Wraps the visible rows in the spacer element. Call this last.
+    /// Wraps the visible rows in the spacer element.
     pub(crate) fn wrap_rows(&self, shown: Html) -> Html {
         html! {
             <div class="rows-whole" ref={self.spacer.clone()}>

@@ -5,7 +5,6 @@ use web_sys::Element;
 use super::media_queries::media;
 use super::{Listener, document, root_attribute, window};
 
-/// The media query that matches while the system is in dark mode.
 const DARK_MODE_QUERY: &str = "(prefers-color-scheme: dark)";
 
 /// Sets the theme to `light` or `dark`. `None` follows the system setting.
@@ -25,6 +24,7 @@ const THEMES: [Option<&str>; 3] = [None, Some("light"), Some("dark")];
 pub fn cycle_theme() {
     let (current, _) = theme();
     let index = THEMES.iter().position(|theme| *theme == current.as_deref());
+    // An unknown value of `data-theme` starts the cycle over.
     let next = index.map_or(0, |index| index + 1) % THEMES.len();
     set_theme(THEMES[next]);
 }
@@ -44,7 +44,8 @@ pub fn on_system_theme(changed: impl Fn() + 'static) -> Option<Listener> {
     Some(Listener::new(&query, "change", move |_| changed()))
 }
 
-/// Returns the computed values of these CSS custom properties on `element`.
+/// Returns the computed values of these CSS custom properties on `element`. A property that is
+/// not set or cannot be read has an empty value.
 pub fn custom_properties(element: &Element, names: &[&str]) -> Vec<String> {
     let style = window().and_then(|window| window.get_computed_style(element).ok().flatten());
     let value = |name: &&str| {

@@ -65,7 +65,7 @@ pub fn document() -> Option<Document> {
     window()?.document()
 }
 
-/// Returns the first element of the document that matches a CSS selector.
+/// Returns the document's first match of a CSS selector. An invalid selector matches nothing.
 pub fn query_selector(selector: &str) -> Option<Element> {
     document()?.query_selector(selector).ok()?
 }
@@ -100,14 +100,14 @@ pub fn placeholder_taps() -> Vec<u64> {
     taps.split(' ').filter_map(|id| id.parse().ok()).collect()
 }
 
-/// Returns the milliseconds since the page started loading, from `performance.now()`.
+/// Returns the milliseconds since the page started loading, from `performance.now()`. In native
+/// tests it is always 0, so time budgets never run out.
 pub fn now_ms() -> f64 {
     window()
         .and_then(|window| window.performance())
         .map_or(0.0, |performance| performance.now())
 }
 
-/// Reads an attribute of `<html>`.
 fn root_attribute(name: &str) -> Option<String> {
     document()?.document_element()?.get_attribute(name)
 }

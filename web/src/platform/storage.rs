@@ -15,7 +15,7 @@ pub fn finished_key(scenario: &str) -> String {
     ["raftworks-finished-", scenario].concat()
 }
 
-/// Writes a value to local storage.
+/// Writes a value to local storage. The value is lost if the storage is full or disabled.
 pub fn store(key: &str, value: &str) {
     try_store(key, value);
 }

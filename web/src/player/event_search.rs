@@ -12,7 +12,6 @@ use crate::platform::TaskTimer;
 /// Work units per scan slice, which amount to a few milliseconds.
 const SLICE_WORK: u64 = 150_000;
 
-/// State of the event search.
 #[derive(Default)]
 pub(super) struct SearchState {
     filter: EventFilter,
@@ -20,10 +19,11 @@ pub(super) struct SearchState {
     scan: Option<EventSearch>,
     /// Player generation that the scan belongs to.
     generation: u64,
+    /// Whether the results are on screen. No slice is scheduled otherwise.
     visible: bool,
     scheduler: TaskTimer,
-    /// Runs one slice; set by the first search. The function pointer keeps the search out of the
-    /// initial download.
+    /// [`Player::search_slice`], which is set whenever `scan` is. The frame loop schedules slices
+    /// through this pointer, because a direct call would pull the search into the initial download.
     slice_fn: Option<fn(&Player, ())>,
 }
 
@@ -49,6 +49,7 @@ impl Player {
         SearchStatus {
             filter: search.filter.clone(),
             match_count: scan.as_ref().map_or(0, |scan| scan.matches().len()),
+            // A run without events has nothing left to scan.
             percent: (scanned * 100).checked_div(frontier).unwrap_or(100),
         }
     }
@@ -96,7 +97,6 @@ impl Player {
         }
     }
 
-    /// Scans one slice.
     fn search_slice(&self) {
         let mut search = self.0.search.borrow_mut();
         let is_outdated = search.generation != self.generation();
@@ -133,13 +133,14 @@ mod tests {
 
     /// Runs slices until the scan is complete.
     fn finish(player: &Player) {
-        for _ in 0..10_000 {
+        const MAX_SLICES: usize = 10_000;
+        for _ in 0..MAX_SLICES {
             player.search_slice();
             if player.search_status().percent == 100 {
                 return;
             }
         }
-        panic!("a search ends");
+        panic!("the search did not end within {MAX_SLICES} slices");
     }
 
     #[test]

@@ -13,10 +13,8 @@ use crate::platform::{self, FrameScheduler, Listener, VisibilityWatcher};
 const SIMULATION_BUDGET_MS: f64 = 4.0;
 /// The most time that one frame counts for, so that the run does not jump after a stall.
 const MAX_FRAME_MS: f64 = 100.0;
-/// Number of frame time samples kept.
 const MAX_FRAME_SAMPLES: usize = 600;
 
-/// State of the animation loop.
 #[derive(Default)]
 pub(super) struct FrameLoop {
     /// The source of frames, once the player has started.
@@ -24,7 +22,7 @@ pub(super) struct FrameLoop {
     is_out_of_view: bool,
     /// The timestamp of the previous frame, if playback was running then.
     last_frame_ms: Option<f64>,
-    /// The script time of recent frames, the latest last.
+    /// The time that recent frames spent running code, oldest first.
     script_ms: VecDeque<f64>,
     /// Subscriptions that last as long as the player.
     guards: Vec<Box<dyn Any>>,
@@ -120,7 +118,6 @@ impl Player {
         self.request_redraw();
     }
 
-    /// Runs one animation frame, and requests the next if playback is running.
     fn frame(&self, time_ms: f64) {
         let started_ms = platform::now_ms();
         let last_ms = self.0.frames.borrow_mut().last_frame_ms.take();

@@ -1,8 +1,8 @@
 //! Plays a *live cluster*: servers whose code runs in a worker, such as those of the Build tab.
 //!
 //! Like a recording, it has a run of its own, which Explore shows until it is closed. That run
-//! [waits](Run::is_waiting) where the worker has not been yet, and changes to it go through the
-//! [`LiveCluster`].
+//! [waits](Run::is_waiting) at the first event that the worker has yet to compute, and changes to
+//! it go through the [`LiveCluster`].
 
 use std::rc::Rc;
 
@@ -13,6 +13,7 @@ use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::explain::counterexample::Counterexample;
 use yew::{Callback, Html};
 
+use super::tabs::Cover;
 use super::{Playback, Player};
 
 /// A part of the playground that looks different for a live cluster.
@@ -58,15 +59,19 @@ impl Player {
             return None;
         }
         let tabs = self.0.tabs.borrow();
-        let (live, _) = tabs.live.as_ref()?;
-        Some(Rc::clone(live))
+        Some(Rc::clone(&tabs.live.as_ref()?.source))
     }
 
     /// Shows the `playback` of `live` in Explore, in place of any earlier live cluster.
     pub fn open_live(&self, live: Rc<dyn LiveCluster>, playback: Playback) {
         self.switch_tab(Tab::Explore);
         self.close_recording();
-        self.switch_playback(|tabs| tabs.live = Some((live, Box::new(playback))));
+        self.switch_playback(|tabs| {
+            tabs.live = Some(Cover {
+                source: live,
+                playback: Box::new(playback),
+            });
+        });
     }
 
     /// Closes the live cluster that the current tab shows, if any.

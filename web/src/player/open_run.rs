@@ -23,6 +23,7 @@ impl Player {
         let Some(file) = scenarios::find(key) else {
             return;
         };
+        // The tests play the built-in scenarios, so they are known to parse.
         if let Ok(scenario) = Scenario::parse(file.text()) {
             let source = ScenarioSource::BuiltIn(file.key);
             self.open(unplayed(scenario, source), HistoryStep::Open);
@@ -71,7 +72,7 @@ impl Player {
         self.switch_tab(Tab::Explore);
         self.show_own_run();
 
-        // Undo should return to Explore's run, but a run that is still unused is not kept.
+        // Undo should return to Explore's run, which `open` discards if it still counts as unused.
         self.update(Playback::mark_visited);
         self.open(copy, HistoryStep::OpenInExplore);
         self.update(|playback| playback.jump_to(time_us));
@@ -169,6 +170,7 @@ impl Player {
     /// gives up if the user cancels that replay.
     fn start_at(&self, time: Time, has_link: bool) {
         self.after_replay(move |player| {
+            // The origin becomes `Link` when the replay arrives, and not if it is canceled.
             if !has_link || matches!(player.read(|playback| playback.origin), Origin::Link(_)) {
                 player.replay_to(Position::Time(time.0), Box::new(|_| {}));
             }
@@ -217,6 +219,7 @@ impl Player {
     /// Returns the source text of the current scenario.
     pub fn scenario_text(&self) -> String {
         match self.read(|playback| playback.source.clone()) {
+            // The key was taken from a built-in scenario, so the lookup succeeds.
             ScenarioSource::BuiltIn(key) => scenarios::find(key)
                 .map_or("", |file| file.text())
                 .to_owned(),

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use raftworks_view::app::state::Tab;
 use raftworks_view::recording::RecordedRun;
 
+use super::tabs::Cover;
 use super::{Playback, Player};
 
 impl Player {
@@ -16,8 +17,7 @@ impl Player {
             return None;
         }
         let tabs = self.0.tabs.borrow();
-        let (recorded, _) = tabs.recording.as_ref()?;
-        Some(Rc::clone(recorded))
+        Some(Rc::clone(&tabs.recording.as_ref()?.source))
     }
 
     /// Returns whether the current tab shows a recording.
@@ -38,10 +38,14 @@ impl Player {
         playback.load_finished(recorded.run.fork(), recorded.run.frontier_time().0);
         playback.pause_at(recorded.opening_moment());
 
+        // Switching tabs resets `before_recording`, so it has to come first.
         self.switch_tab(Tab::Explore);
         self.switch_playback(|tabs| {
             tabs.before_recording = origin;
-            tabs.recording = Some((Rc::new(recorded), playback));
+            tabs.recording = Some(Cover {
+                source: Rc::new(recorded),
+                playback,
+            });
         });
     }
 

@@ -19,8 +19,8 @@ type Continuation = Box<dyn FnOnce(&Player)>;
 pub(super) struct Loader {
     task: Option<Task>,
     timer: TaskTimer,
-    /// Number of recordings that have begun to load, which is also the ID of the last.
-    recordings: u64,
+    /// Tells the recording that is loading from an earlier one that it has canceled.
+    last_recording_id: u64,
 }
 
 enum Task {
@@ -28,13 +28,13 @@ enum Task {
     Recording { percent: u64 },
     /// The current playback is heading for its [seek target](Playback::seek_target).
     Replay {
+        /// Called before `on_end`, if the playhead reaches the target.
         on_arrival: Continuation,
         /// Called when the replay ends, also if it is canceled.
         on_end: Vec<Continuation>,
     },
 }
 
-/// The way in which a [`Task`] ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TaskEnd {
     Arrived,
@@ -75,14 +75,14 @@ impl Player {
         self.cancel_replay();
         let mut loader = self.0.loader.borrow_mut();
         loader.task = Some(Task::Recording { percent: 0 });
-        loader.recordings += 1;
-        loader.recordings
+        loader.last_recording_id += 1;
+        loader.last_recording_id
     }
 
     /// Updates the progress. Returns `false` if the loading with this ID has been canceled.
     pub fn continue_loading(&self, id: u64, percent: u64) -> bool {
         let mut loader = self.0.loader.borrow_mut();
-        if loader.recordings != id || !matches!(loader.task, Some(Task::Recording { .. })) {
+        if loader.last_recording_id != id || !matches!(loader.task, Some(Task::Recording { .. })) {
             return false;
         }
         loader.task = Some(Task::Recording { percent });

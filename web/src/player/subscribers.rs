@@ -1,4 +1,7 @@
 //! The views that observe the player, and the choice of which to notify in a frame.
+//!
+//! During playback, throttled listeners are notified in *rounds*, so that no frame has to re-render
+//! all views. A round marks them all as due, and each frame then notifies the next few.
 
 use std::rc::{Rc, Weak};
 
@@ -51,36 +54,48 @@ struct Listener {
 #[derive(Default)]
 pub(super) struct Subscribers {
     listeners: Vec<Listener>,
+    /// The frame subscribers, each with the ID of its [`Subscription`].
     sinks: Vec<(u64, FrameSink)>,
     last_id: u64,
+    /// The most urgent change since the last frame.
     change: Option<Change>,
     /// Time since the last round of throttled listeners began.
     round_age_ms: f64,
 }
 
 impl Subscribers {
-    /// Returns the listeners to notify in this frame. During playback, throttled listeners take
-    /// turns, so that no frame has to re-render all views.
+    /// Starts a round if the last one has ended and is old enough. Waiting for its end keeps the
+    /// listeners at the back of the list from starving.
+    fn advance_round(&mut self, elapsed_ms: f64, is_playing: bool) {
+        self.round_age_ms += elapsed_ms;
+
+        let is_round_over = !self.listeners.iter().any(|listener| listener.is_due);
+        if is_playing && is_round_over && self.round_age_ms >= THROTTLE_INTERVAL_MS {
+            self.round_age_ms = 0.0;
+            for listener in &mut self.listeners {
+                listener.is_due = listener.rate == UpdateRate::Throttled;
+            }
+        }
+    }
+
+    /// Returns the listeners to notify in this frame, and counts them as notified.
     fn take_due(&mut self, elapsed_ms: f64, is_playing: bool) -> Vec<Callback<()>> {
+        self.advance_round(elapsed_ms, is_playing);
+
+        // While playback is paused, no round starts that would deliver the change later.
         let change = self.change.take();
         let is_urgent = change == Some(Change::Command) || (change.is_some() && !is_playing);
-
-        // A round ends before the next begins, so that no listener starves.
-        self.round_age_ms += elapsed_ms;
-        let is_round_over = !self.listeners.iter().any(|listener| listener.is_due);
-        let starts_round = is_playing && is_round_over && self.round_age_ms >= THROTTLE_INTERVAL_MS;
-        if starts_round {
-            self.round_age_ms = 0.0;
-        }
 
         let mut turns = 0;
         let mut due = Vec::new();
         for listener in &mut self.listeners {
-            let is_throttled = listener.rate == UpdateRate::Throttled;
-            listener.is_due |= starts_round && is_throttled;
             let has_turn = listener.is_due && turns < THROTTLED_PER_FRAME;
-            if is_urgent || has_turn || (change.is_some() && !is_throttled) {
-                turns += usize::from(has_turn);
+            if has_turn {
+                turns += 1;
+            }
+
+            let follows_change = change.is_some() && listener.rate == UpdateRate::EveryFrame;
+            if is_urgent || has_turn || follows_change {
                 listener.is_due = false;
                 due.push(listener.callback.clone());
             }
@@ -115,7 +130,7 @@ impl Player {
     /// Subscribes to discrete changes.
     #[must_use]
     pub fn on_change(&self, rate: UpdateRate, callback: Callback<()>) -> Subscription {
-        let subscription = self.subscription();
+        let subscription = self.new_subscription();
         self.0.subscribers.borrow_mut().listeners.push(Listener {
             id: subscription.id,
             rate,
@@ -130,7 +145,7 @@ impl Player {
     #[must_use]
     pub fn on_frame(&self, sink: FrameSink) -> Subscription {
         self.request_redraw();
-        let subscription = self.subscription();
+        let subscription = self.new_subscription();
         let sinks = &mut self.0.subscribers.borrow_mut().sinks;
         sinks.push((subscription.id, sink));
         subscription
@@ -163,7 +178,7 @@ impl Player {
         }
     }
 
-    fn subscription(&self) -> Subscription {
+    fn new_subscription(&self) -> Subscription {
         let mut subscribers = self.0.subscribers.borrow_mut();
         subscribers.last_id += 1;
         Subscription {

@@ -14,17 +14,24 @@ use super::{LiveCluster, Playback, Player};
 pub(super) struct Tabs {
     /// Each tab's own playback, in the order of [`HEADER_TABS`].
     own: [Box<Playback>; HEADER_TABS.len()],
+    /// The current tab, which is one of [`HEADER_TABS`].
     tab: Tab,
     /// The recording that covers Explore's run and any live cluster.
-    pub(super) recording: Option<(Rc<RecordedRun>, Box<Playback>)>,
-    /// The tab to return to when the recording is closed.
+    pub(super) recording: Option<Cover<RecordedRun>>,
+    /// The tab to return to when the recording is closed. Switching tabs resets it to Explore.
     pub(super) before_recording: Tab,
     /// The live cluster that covers Explore's run.
-    pub(super) live: Option<(Rc<dyn LiveCluster>, Box<Playback>)>,
+    pub(super) live: Option<Cover<dyn LiveCluster>>,
     /// Whether the player is embedded in another page, where it never leaves Explore.
     pub(super) is_embed: bool,
     /// Whether the view on screen has a Next button for its captions.
     pub(super) is_self_paced: bool,
+}
+
+/// A playback that Explore shows in place of its own, and the source of its run.
+pub(super) struct Cover<T: ?Sized> {
+    pub(super) source: Rc<T>,
+    pub(super) playback: Box<Playback>,
 }
 
 impl Default for Tabs {
@@ -44,20 +51,23 @@ impl Default for Tabs {
 impl Tabs {
     pub(super) fn current(&self) -> &Playback {
         match (self.tab, &self.recording, &self.live) {
-            (Tab::Explore, Some((_, cover)), _) | (Tab::Explore, None, Some((_, cover))) => cover,
+            (Tab::Explore, Some(recording), _) => &recording.playback,
+            (Tab::Explore, None, Some(live)) => &live.playback,
             (tab, ..) => &self.own[index_of(tab)],
         }
     }
 
     pub(super) fn current_mut(&mut self) -> &mut Playback {
         match (self.tab, &mut self.recording, &mut self.live) {
-            (Tab::Explore, Some((_, cover)), _) | (Tab::Explore, None, Some((_, cover))) => cover,
+            (Tab::Explore, Some(recording), _) => &mut recording.playback,
+            (Tab::Explore, None, Some(live)) => &mut live.playback,
             (tab, ..) => &mut self.own[index_of(tab)],
         }
     }
 }
 
 fn index_of(tab: Tab) -> usize {
+    // The search cannot fail: `switch_tab` turns a single lab into `Tab::Labs`.
     HEADER_TABS
         .iter()
         .position(|other| *other == tab)

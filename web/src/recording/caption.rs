@@ -57,12 +57,17 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
 #[hook]
 fn use_focus_on_opening(ui: &UiContext, section: &NodeRef) {
     let section = section.clone();
-    let focused_generation = use_mut_ref(|| None);
+    let focused_generation = use_mut_ref(|| None::<u64>);
     let may_focus = !ui.state.is_embed() && ui.state.dialog.is_none();
 
     let key = (ui.player.generation(), may_focus);
     use_effect_with(key, move |&(generation, may_focus)| {
-        let is_due = may_focus && focused_generation.replace(Some(generation)) != Some(generation);
+        // A run takes the focus once, and not again whenever a dialog closes.
+        let is_due = may_focus && *focused_generation.borrow() != Some(generation);
+        if is_due {
+            focused_generation.replace(Some(generation));
+        }
+
         let timeout = match section.cast::<web_sys::Element>() {
             Some(section) if is_due => {
                 let focus = move || platform::focus(&section);

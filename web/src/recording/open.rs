@@ -15,6 +15,7 @@ use crate::player::{Player, SLICE_MS};
 pub(crate) const STYLE_SHEET: &str = "recording.css";
 /// Number of events between checks of the time budget.
 const BATCH_EVENTS: u64 = 16;
+const COMPLETE_PERCENT: u64 = 100;
 
 /// The place that a recording comes from.
 pub(crate) enum Source {
@@ -41,9 +42,12 @@ pub(crate) async fn open_named(player: Player, id: u64, name: String) -> Result<
 /// Returns a message if the recording cannot be played.
 pub(crate) async fn open(player: &Player, id: u64, source: Source) -> Result<(), String> {
     let result = load(player, id, source).await;
-    if !player.continue_loading(id, 100) {
+    let is_wanted = player.continue_loading(id, COMPLETE_PERCENT);
+    if !is_wanted {
         return Ok(());
     }
+
+    // This ends the loading task, and so removes its progress, also after an error.
     player.cancel_replay();
     if let Some(recorded) = result? {
         player.open_recording(recorded);
@@ -56,7 +60,8 @@ async fn load(player: &Player, id: u64, source: Source) -> Result<Option<Recorde
     let recording = Recording::parse(&read(&source).await?).map_err(|error| error_text(&error))?;
 
     let mut review = Review::new(recording.scenario());
-    if !play(player, id, &mut review).await? {
+    let has_ended = play(player, id, &mut review).await?;
+    if !has_ended {
         return Ok(None);
     }
     recording
@@ -98,7 +103,8 @@ async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, Str
     while player.continue_loading(id, review.percent()) {
         let started = platform::now_ms();
         while platform::now_ms() - started < SLICE_MS {
-            if review.advance(BATCH_EVENTS) {
+            let has_ended = review.advance(BATCH_EVENTS);
+            if has_ended {
                 return Ok(true);
             }
         }

@@ -37,7 +37,6 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
     html! { <BreakIt ui={ui.clone()} {counterexample} /> }
 }
 
-/// The parts of the player's state that the tab shows.
 #[derive(PartialEq)]
 struct BreakItView {
     disabled_rules: Vec<Rule>,
@@ -50,7 +49,7 @@ struct BreakItView {
 
 impl BreakItView {
     fn new(player: &Player, run: &Run) -> BreakItView {
-        let [title, description] = introduction(run);
+        let (title, description) = title_and_description(run);
         BreakItView {
             disabled_rules: run.world().disabled_rules(),
             title,
@@ -141,7 +140,11 @@ fn on_enable_rule(
 ) -> Callback<MouseEvent> {
     let player = player.clone();
     Callback::from(move |_: MouseEvent| {
-        if rerun_with_rule(&player, rule) {
+        let story = player.with(|run, _| RuleStory::repaired(run.scenario(), rule));
+        let holds = !story.fails;
+        play(&player, story);
+
+        if holds {
             rerun.set(Some(Rerun {
                 rule,
                 prevented: prevented.clone(),
@@ -151,19 +154,21 @@ fn on_enable_rule(
     })
 }
 
-/// Returns the headline and the details to show while a run plays.
-fn introduction(run: &Run) -> [String; 2] {
+fn title_and_description(run: &Run) -> (String, String) {
     let count = run.world().disabled_rules().len();
     if count > 1 {
         // A link or a command can disable more rules. The example's own text may then be false.
-        return [
+        return (
             t!("break-it-several", count),
             t!("break-it-several-more").to_owned(),
-        ];
+        );
     }
 
     let scenario = run.scenario();
-    [&scenario.title, &scenario.description].map(|text| emphasis::plain(text))
+    (
+        emphasis::plain(&scenario.title),
+        emphasis::plain(&scenario.description),
+    )
 }
 
 /// Renders the caption and buttons for the rerun with the rule enabled again.
@@ -216,14 +221,6 @@ fn exit_buttons(ui: &UiContext) -> Html {
             }
         </>
     }
-}
-
-/// Plays the same scenario with `rule` enabled, and returns whether it is free of failures.
-fn rerun_with_rule(player: &Player, rule: Rule) -> bool {
-    let story = player.with(|run, _| RuleStory::repaired(run.scenario(), rule));
-    let holds = !story.fails;
-    play(player, story);
-    holds
 }
 
 /// Plays the counterexample for `rule` up to its failure.
@@ -324,7 +321,8 @@ fn rule_groups(player: &Player, needle: &str) -> Vec<Html> {
 
     if needle.is_empty() {
         let others = groups.split_off(1);
-        let count = Rule::all().len() - rules()[0].1.len();
+        let (_, course_rules) = &rules()[0];
+        let count = Rule::all().len() - course_rules.len();
         groups.push(html! {
             <details key="more" class="more-rules">
                 <summary>{ t!("break-it-more", count) }</summary>

@@ -3,7 +3,7 @@
 
 use raftworks_sim::Time;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
-use raftworks_view::scenarios::challenges::{self, ChallengeView, Outcome};
+use raftworks_view::scenarios::challenges::{self, ChallengeView, GoalView, Outcome};
 use raftworks_view::scenarios::chapter_file;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -31,6 +31,7 @@ fn Challenge(ui: &UiContext) -> Html {
     });
     let (view, notice) = &*state;
     let shows_hint = use_state_eq(|| false);
+    // Without the key of a built-in challenge, an embed saves no progress and offers no next one.
     let key = if ui.state.is_embed() {
         None
     } else {
@@ -81,7 +82,6 @@ fn Challenge(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders the headline, the goals, and how the attempt is going.
 fn description(ui: &UiContext, view: &ChallengeView, key: Option<&str>, shows_hint: bool) -> Html {
     let is_over = matches!(view.outcome, Outcome::Solved | Outcome::Watched);
     let chapter = key.and_then(challenges::chapter_of).filter(|_| is_over);
@@ -120,7 +120,7 @@ fn title_bar(ui: &UiContext, key: Option<&str>) -> Html {
     }
 }
 
-fn goal((position, (text, is_met)): (usize, &(String, bool))) -> Html {
+fn goal((position, GoalView { text, is_met }): (usize, &GoalView)) -> Html {
     html! {
         <li class={classes!(is_met.then_some("is-met"))}>
             <span class="number">

@@ -87,7 +87,6 @@ impl FailureDisplay {
     }
 }
 
-/// The last counterexample that was computed, and its cache key.
 #[derive(Default)]
 struct CounterexampleCache {
     key: Option<CacheKey>,
@@ -103,14 +102,13 @@ struct CacheKey {
 }
 
 impl CounterexampleCache {
-    /// Recomputes the counterexample if the generation or the number of violations has changed,
-    /// or if a modified run has reached the end of its scenario.
-    fn update(
+    /// Returns the run's counterexample, which is computed again whenever its [`CacheKey`] changes.
+    fn get_or_analyze(
         &mut self,
         player: &Player,
         run: &Run,
         analyze: fn(&Player, &Run) -> Option<Counterexample>,
-    ) {
+    ) -> Option<Rc<Counterexample>> {
         let latest = run.latest();
         let until = run.scenario().until;
         let key = CacheKey {
@@ -120,7 +118,7 @@ impl CounterexampleCache {
                 && latest.next_time().is_some_and(|next| next > until),
         };
         if self.key == Some(key) {
-            return;
+            return self.counterexample.clone();
         }
 
         let may_have_failed = key.violations > 0 || key.is_over || player.shows_recording();
@@ -130,6 +128,7 @@ impl CounterexampleCache {
         } else {
             None
         };
+        self.counterexample.clone()
     }
 }
 
@@ -155,8 +154,7 @@ pub(crate) fn use_failure(ui: &UiContext, analyzer: Option<Analyzer>) -> Failure
         key,
         |(player, analyzer, cache), run, playhead| {
             let Analyzer(analyze) = (*analyzer)?;
-            cache.borrow_mut().update(player, run, analyze);
-            let counterexample = cache.borrow().counterexample.clone()?;
+            let counterexample = cache.borrow_mut().get_or_analyze(player, run, analyze)?;
             if run.frontier() <= counterexample.failed_at() {
                 return None;
             }
@@ -187,9 +185,10 @@ fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
     let failure = failed_at.map(|event| (player.generation(), event));
     let last_tab = use_mut_ref(|| player.tab());
     use_effect_with((player.tab(), failure), move |(tab, failure)| {
+        let previous_tab = last_tab.replace(*tab);
+
         // A violation is not new if the user has merely returned to its tab.
-        let is_new = last_tab.replace(*tab) == *tab;
-        if is_new
+        if previous_tab == *tab
             && player.playhead().playing
             && let Some((_, event)) = *failure
         {

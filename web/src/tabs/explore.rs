@@ -66,9 +66,11 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
 #[hook]
 fn use_focus_after_change(panel: Option<Panel>) -> NodeRef {
     let node = use_node_ref();
-    let previous = use_mut_ref(|| panel);
+    let last_panel = use_mut_ref(|| panel);
     use_effect_with((panel, node.clone()), move |(panel, node)| {
-        if previous.replace(*panel) != *panel
+        // The effect also runs on the first render, which must not take the focus.
+        let previous = last_panel.replace(*panel);
+        if previous != *panel
             && let Some(element) = node.cast::<Element>()
             && (*panel == Some(Panel::More) || !platform::has_focus_elsewhere(&element))
         {
@@ -102,7 +104,6 @@ fn panel_links(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders a button that makes `change`, if the current tab and its run offer it.
 fn panel_link(ui: &UiContext, key: &'static str, label: &'static str, change: UiChange) -> Html {
     let command = UiCommand::Ui(change);
     html! {
@@ -272,7 +273,6 @@ fn Report(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders the "Why?" button for `event`, followed by the answer if that is open.
 fn question(ui: &UiContext, event: u64) -> Html {
     let is_open = ui.state.explained_event.is_some();
     let next = if is_open { None } else { Some(event) };
@@ -304,6 +304,7 @@ struct AnswerProps {
 #[component]
 fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;
+    // Opening an answer also pauses playback, once, so that the user can resume it afterward.
     let steps = use_memo(props.event, |event| {
         player.pause();
         player.with(|run, _| why::answer(run, *event))

@@ -81,6 +81,8 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
         ..DisplayOptions::default()
     });
 
+    // Once the user has left the story, the cluster's status replaces its text. The label of the
+    // suggested experiment is included so that `buttons` renders again when that changes.
     let unscripted = use_player(player, |_, run, _| {
         let is_unscripted = introduction::view(run).stage == Stage::Unscripted;
         is_unscripted.then(|| (status_text(run), experiment(run).0))

@@ -48,6 +48,8 @@ pub fn start_playback(player: &Player) {
     if current_chapter(player).is_none() {
         return player.autoplay();
     }
+
+    // Steps are numbered from 1, so 0 is before the first caption.
     if player.read(Playback::step_position).number == 0 {
         player.update(|playback| playback.seek_step(0));
     }
@@ -59,7 +61,13 @@ pub fn next(player: &Player) -> bool {
         open(player, saved_chapter().key);
         return true;
     };
-    if player.update(Playback::next_step) || resume_chapter(player) {
+
+    let has_advanced = player.update(Playback::next_step);
+    if has_advanced {
+        return true;
+    }
+    if let Some(moment) = player.with(|run, _| takeover(run)) {
+        resume_chapter(player, moment);
         return true;
     }
 
@@ -75,13 +83,19 @@ pub fn back(player: &Player) {
     let Some(number) = current_chapter(player) else {
         return;
     };
-    if resume_chapter(player) || player.update(Playback::previous_step) {
+    if let Some(moment) = player.with(|run, _| takeover(run)) {
+        return resume_chapter(player, moment);
+    }
+
+    let has_moved = player.update(Playback::previous_step);
+    if has_moved {
         return;
     }
 
     match chapter_file(number - 1) {
         Some(file) => {
             open(player, file.key);
+            // Seeking beyond the end lands on the chapter's last caption.
             player.update(|playback| playback.seek_step(u64::MAX));
         }
         None => open_introduction(player),
@@ -100,15 +114,11 @@ fn takeover(run: &Run) -> Option<u64> {
         .map(|recorded| recorded.number)
 }
 
-/// Undoes the user's experiment and returns to the caption that it interrupted. Returns `false` if
-/// there is no experiment.
-fn resume_chapter(player: &Player) -> bool {
-    let Some(moment) = player.with(|run, _| takeover(run)) else {
-        return false;
-    };
+/// Undoes the user's actions since their takeover at `moment`, and returns to the caption that they
+/// interrupted.
+fn resume_chapter(player: &Player, moment: u64) {
     player.update(|playback| playback.undo_since(moment));
     player.update(|playback| playback.seek_step(playback.run().moment()));
-    true
 }
 
 /// State of the course at the playhead.
@@ -186,9 +196,10 @@ pub fn Learn(ui: &UiContext) -> Html {
 fn use_selection_reset(ui: &UiContext, state: CourseState) {
     let select = ui.select_callback();
     let step = (state.chapter, state.step);
-    let previous_step = use_mut_ref(|| step);
+    let last_step = use_mut_ref(|| step);
     use_effect_with(step, move |&step| {
-        if previous_step.replace(step) != step {
+        let previous = last_step.replace(step);
+        if previous != step {
             select.emit(Selection::Nothing);
         }
     });
@@ -197,9 +208,10 @@ fn use_selection_reset(ui: &UiContext, state: CourseState) {
 /// Moves the focus to Next when a chapter replaces the first screen and its buttons.
 #[hook]
 fn use_focus_on_course_start(is_introduction: bool) {
-    let was_introduction = use_mut_ref(|| is_introduction);
+    let last_value = use_mut_ref(|| is_introduction);
     use_effect_with(is_introduction, move |&is_introduction| {
-        if was_introduction.replace(is_introduction) && !is_introduction {
+        let was_introduction = last_value.replace(is_introduction);
+        if was_introduction && !is_introduction {
             platform::queue_microtask(focus_next_button);
         }
     });

@@ -20,7 +20,8 @@ pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
 
-    if !player.update(Playback::mark_visited) {
+    let is_first_visit = player.update(Playback::mark_visited);
+    if !is_first_visit {
         return;
     }
     if tab == Tab::Learn {

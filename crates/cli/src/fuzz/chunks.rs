@@ -13,28 +13,28 @@ use super::result_file::{FuzzRecord, FuzzSetup};
 use super::run_seed::{FuzzSource, SeedResult};
 use super::seeds::SeedRange;
 
-/// The settings of a search.
 pub(super) struct Search<'a> {
     pub(super) source: &'a Arc<FuzzSource>,
     pub(super) threads: usize,
     /// Chunks end at multiples of this number.
     pub(super) chunk_size: u64,
+    /// Set by Ctrl-C.
     pub(super) stop: &'a AtomicBool,
     pub(super) bar: &'a ProgressBar,
 }
 
-/// The decision whether a search continues after a seed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Next {
     Continue,
+    /// The seed is recorded, and is the last one.
     Stop,
     /// The seed has no valid result, so a resumed search must run it again.
     DiscardAndStop,
 }
 
 impl Search<'_> {
-    /// Runs the seeds in `ranges`, and passes each result to `on_seed` and each record to
-    /// `on_record`. Stops at the first error.
+    /// Runs the seeds in `ranges`, which must be sorted. `on_seed` may amend a result before it is
+    /// added to a record, and `on_record` receives the finished records. Stops at the first error.
     pub(super) fn run(
         &self,
         ranges: Vec<SeedRange>,
@@ -81,7 +81,7 @@ impl Search<'_> {
     }
 }
 
-/// A record that is still collecting seeds.
+/// An unfinished record. `record.coverage` stays empty until [`Chunk::into_record`].
 struct Chunk {
     record: FuzzRecord,
     coverage: Coverage,

@@ -2,7 +2,8 @@
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
 //! `run_seed` runs one seed, `result_file` defines the result format, and `chunks` groups
-//! the results. `program` has the parts for another implementation, and `shrink` minimizes a failure.
+//! the results. `shrink` minimizes a failure. `program` has the parts for testing a *program*:
+//! another Raft implementation, named after `--`, that replaces `raftworks-core` (the *core*).
 
 mod chunks;
 mod program;
@@ -133,12 +134,14 @@ fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, 
     Ok(totals)
 }
 
-/// The state of one invocation.
 struct Fuzzer<'a> {
     arguments: &'a FuzzArguments,
     source: Arc<FuzzSource>,
+    /// The resumed results, and those that [`Fuzzer::search`] has added.
     totals: FuzzTotals,
+    /// `None` if the servers run the core.
     program: Option<ProgramSearch>,
+    /// Set by Ctrl-C.
     stop: Arc<AtomicBool>,
 }
 
@@ -163,7 +166,6 @@ impl Fuzzer<'_> {
             None => None,
         };
 
-        // Resumed results do not count toward the throughput.
         let start = Instant::now();
         let resumed_seeds = totals.seeds();
         let resumed_events = totals.events;
@@ -203,6 +205,8 @@ impl Fuzzer<'_> {
     /// Prints the totals, shrinks the failures and prints the verdict.
     fn report(mut self, throughput: &Throughput) -> Result<u8, String> {
         let arguments = self.arguments;
+
+        // An open-ended search reports the seeds that it reached, which may be none.
         let seeds = self
             .required_seeds()
             .or(self.totals.span())
@@ -224,7 +228,6 @@ impl Fuzzer<'_> {
         }
     }
 
-    /// Returns the error with which the program ended the search, if any.
     fn program_error(&self) -> Option<String> {
         // On Windows, Ctrl-C also ends the program, which is not its fault.
         if cfg!(windows) && self.stop.load(Ordering::Relaxed) {
@@ -328,8 +331,12 @@ fn shrink_all(
     let mut targets = BTreeSet::new();
     for failure in failures {
         // The shrinker preserves only a run's first violation of a property.
-        let is_first = targets.insert((failure.seed, &failure.property));
-        if !is_first || !keys.insert(&failure.key) || stop.load(Ordering::Relaxed) {
+        let is_first_in_run = targets.insert((failure.seed, &failure.property));
+        if !is_first_in_run {
+            continue;
+        }
+        let is_new_key = keys.insert(&failure.key);
+        if !is_new_key || stop.load(Ordering::Relaxed) {
             continue;
         }
 
@@ -357,7 +364,7 @@ fn shrink_all(
     Ok(())
 }
 
-/// The throughput of this invocation.
+/// The work of this invocation, without the resumed results.
 struct Throughput {
     seeds: u64,
     events: u64,
@@ -369,13 +376,13 @@ impl Throughput {
     fn to_text(&self) -> String {
         let ms = self.elapsed.as_millis().max(1) as u64;
         let per_second = |count: u64| count.saturating_mul(1000) / ms;
+        let seconds = ms / 1000;
+        let tenths = ms % 1000 / 100;
         format!(
-            "{:.1} seeds/s, {} events/s on {}, {}.{} s elapsed\n",
+            "{:.1} seeds/s, {} events/s on {}, {seconds}.{tenths} s elapsed\n",
             self.seeds as f64 * 1000.0 / ms as f64,
             per_second(self.events),
             counted(self.threads, "thread"),
-            ms / 1000,
-            ms % 1000 / 100
         )
     }
 }

@@ -15,16 +15,21 @@ use super::run_seed::{FuzzSource, ProgramRun, SeedResult};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
 
+/// The factor by which the advice after a pass extends the range of seeds.
+const LONGER_SEARCH_FACTOR: u64 = 10;
+
 /// Collects the results of a program's seeds that a result file does not keep.
 pub(super) struct ProgramSearch {
     harness: Harness,
+    /// Covers the seeds of this invocation, but not resumed ones.
     report: Report,
-    /// The first run with each kind of failure.
+    /// The first run with each kind of failure, until [`ProgramSearch::explain`] takes it.
     failed: Vec<Trial>,
     /// The run in which the program broke the protocol, which ends the search.
     broken: Option<Trial>,
-    /// The start of a search without `--seeds`, which ends at the first failure or after a while.
-    open_since: Option<Instant>,
+    /// The start time of an open-ended search, or `None` if `--seeds` fixes the range. An
+    /// open-ended search ends at a failure that the harness stops at, or when its time is up.
+    open_ended_since: Option<Instant>,
     /// Whether each seed generates its own scenario.
     is_random: bool,
     has_unchecked_rpcs: bool,
@@ -37,13 +42,14 @@ impl ProgramSearch {
             harness,
             failed: Vec::new(),
             broken: None,
-            open_since: arguments.seeds.is_none().then(Instant::now),
+            open_ended_since: arguments.seeds.is_none().then(Instant::now),
             is_random: arguments.file.is_none(),
             has_unchecked_rpcs: arguments.program.has_unchecked_rpcs,
         }
     }
 
-    /// Takes the program's part of `result`, and decides whether the search continues.
+    /// Moves `result.program` into this search, fills in `result.tally`, and decides whether the
+    /// search continues.
     pub(super) fn on_seed(&mut self, result: &mut SeedResult, bar: &ProgressBar) -> Next {
         let Some(run) = result.program.take() else {
             return Next::Continue;
@@ -62,13 +68,15 @@ impl ProgramSearch {
         }
 
         result.tally = self.tally_of(&summary);
+
+        // The report has one count per kind of failure, so a longer list means a new kind.
         let known_kinds = self.report.failure_counts().len();
         self.report.add(&summary);
         if self.report.failure_counts().len() > known_kinds {
             self.failed.extend(trial);
         }
 
-        let Some(start) = self.open_since else {
+        let Some(start) = self.open_ended_since else {
             return Next::Continue;
         };
         let is_late = self
@@ -80,7 +88,6 @@ impl ProgramSearch {
         Next::Continue
     }
 
-    /// Returns one run's part of the totals.
     fn tally_of(&self, summary: &raftworks_harness::SeedResult) -> Tally {
         let mut report = self.harness.empty_report();
         report.add(summary);
@@ -98,7 +105,6 @@ impl ProgramSearch {
         tally
     }
 
-    /// Returns the error that ended the search, if any.
     pub(super) fn error(&self, arguments: &ProgramArguments) -> Option<String> {
         let report = self.harness.explain(self.broken.as_ref()?);
         report.failure().map(|failure| arguments.error(failure))
@@ -116,7 +122,7 @@ impl ProgramSearch {
                 report.show_failure_of(only);
                 report.body()
             }
-            // The failure that the last line names comes last.
+            // Reversed, so that the first failure is next to the verdict line that names it.
             _ => explained.iter().rev().map(Report::body).collect(),
         }
     }
@@ -136,19 +142,21 @@ impl ProgramSearch {
             }
 
             // A resumed seed may no longer fail. The next seed with its key is then tried.
-            let trial = totals
-                .failures
-                .iter()
-                .filter(|failure| failure.key == group.key)
-                .find_map(|failure| self.take_trial(source, failure.seed));
-            if let Some(trial) = trial {
-                explained.push(program::explain(&self.harness, &trial, source.is_random()));
+            for failure in &totals.failures {
+                if failure.key != group.key {
+                    continue;
+                }
+                if let Some(trial) = self.take_or_repeat(source, failure.seed) {
+                    explained.push(program::explain(&self.harness, &trial, source.is_random()));
+                    break;
+                }
             }
         }
         explained
     }
 
-    fn take_trial(&mut self, source: &FuzzSource, seed: u64) -> Option<Trial> {
+    /// Removes the kept run of `seed`, or else runs it again. Returns `None` if it no longer fails.
+    fn take_or_repeat(&mut self, source: &FuzzSource, seed: u64) -> Option<Trial> {
         match self
             .failed
             .iter()
@@ -189,11 +197,10 @@ fn shrunk_failure_json(failure: &Failure) -> Value {
 pub(super) fn longer_search(next: u64) -> String {
     format!(
         "Rare bugs need more seeds. To continue, add `--seeds {next}..{}`.\n",
-        10 * next
+        LONGER_SEARCH_FACTOR * next
     )
 }
 
-/// Runs a seed again that failed before the search was resumed.
 fn repeat(source: &FuzzSource, seed: u64) -> Option<Trial> {
     let trial = source.run_seed(seed).program?.trial;
     if trial.is_none() {

@@ -18,7 +18,6 @@ use crate::diagnostic::with_help;
 use crate::json_lines::LineReader;
 use crate::output::counted;
 
-/// The version of the record format.
 const VERSION: u64 = 5;
 /// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
@@ -31,7 +30,9 @@ const SAME_SETUP_HELP: &str =
 /// The setup of a search. Only results with equal setups can be combined.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct FuzzSetup {
+    /// The [name](FuzzSource::name) of the source of the scenarios.
     source: String,
+    /// The digest that identifies the simulator's behavior.
     engine: String,
 }
 
@@ -95,8 +96,8 @@ impl FuzzRecord {
             .wrapping_add(hash_seed_and_digest(seed, result.digest));
         self.tally.merge(&result.tally);
 
-        // Seeds that only broke a rule get half of the list, which leaves room for later seeds
-        // that show harm.
+        // A harmless seed broke one of Raft's rules, but violated no guarantee. Harmless seeds get
+        // half of the list, which leaves room for later seeds that do violate one.
         let limit = if result.tally.harmless > 0 {
             MAX_FAILURES / 2
         } else {
@@ -115,7 +116,6 @@ impl FuzzRecord {
         json!(self)
     }
 
-    /// Returns whether a record from a file has this format version, and counts that add up.
     fn is_valid(&self) -> bool {
         self.version == VERSION
             && self.seeds.to.checked_sub(self.seeds.from) == Some(self.tally.seeds)
@@ -123,7 +123,6 @@ impl FuzzRecord {
     }
 }
 
-/// Stores a digest as 16 hexadecimal digits.
 mod hex {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serializer};
@@ -159,9 +158,11 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
     Ok(records)
 }
 
-/// Hashes a seed together with its digest.
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {
-    raftworks_sim::digest::avalanche(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest)
+    // 2^64 divided by the golden ratio, which spreads consecutive seeds over all bits.
+    const GOLDEN_GAMMA: u64 = 0x9E37_79B9_7F4A_7C15;
+
+    raftworks_sim::digest::avalanche(seed.wrapping_mul(GOLDEN_GAMMA) ^ digest)
 }
 
 fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
@@ -170,9 +171,9 @@ fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
     }
 }
 
-/// Totals over several records.
 #[derive(Default)]
 pub(crate) struct FuzzTotals {
+    /// The setup that the records share, or `None` before the first record.
     setup: Option<FuzzSetup>,
     /// The seeds and the digest of each record, sorted by seeds.
     records: Vec<(SeedRange, u64)>,
@@ -180,6 +181,7 @@ pub(crate) struct FuzzTotals {
     digest: u64,
     coverage: BTreeMap<String, u64>,
     pub(crate) tally: Tally,
+    /// Sorted by seed.
     pub(crate) failures: Vec<FuzzFailure>,
     /// The number of duplicate records that were ignored.
     pub(crate) duplicates: u64,
@@ -299,7 +301,8 @@ impl FuzzTotals {
         value["digest"] = json!(format!("{:016x}", self.digest));
         value["failures"] = json!(self.failures);
 
-        // No more seeds will be added, so it is known which gaps count.
+        // The tally stores each missed check with the number of seeds from which it is worth
+        // reporting. That total is now final, so keep just the names that reach it.
         value["never_checked"] = json!(self.tally.never_checked.names(self.seeds()));
         value["checks_off"] = json!(self.tally.checks_off.names(self.seeds()));
 
@@ -364,22 +367,24 @@ impl FuzzTotals {
     }
 
     fn add_failing_seeds(&self, out: &mut String) {
-        // Harm leads the report, so the seeds that only broke a rule must not bury it.
+        // Seeds that only broke a rule must not bury those that violated a guarantee.
         let lists_rules = !self.tally.has_harm_among_rules();
-        let mut kinds = BTreeSet::new();
-        let listed = self
+        let candidates = self
             .failures
             .iter()
-            .filter(|failure| lists_rules || !is_rule(&failure.property))
-            .enumerate()
-            .filter(move |&(i, failure)| kinds.insert(&failure.key) || i < MAX_SHOWN)
-            .map(|(_, failure)| failure);
-        for failure in listed.clone() {
-            add_failure(out, failure);
+            .filter(|failure| lists_rules || !is_rule(&failure.property));
+
+        let mut keys = BTreeSet::new();
+        let mut shown = Vec::new();
+        for (index, failure) in candidates.enumerate() {
+            let is_new_key = keys.insert(&failure.key);
+            if is_new_key || index < MAX_SHOWN {
+                add_failure(out, failure);
+                shown.push(failure.seed);
+            }
         }
 
         // Count from `failing`, because each record stores a limited number of failures.
-        let mut shown: Vec<u64> = listed.map(|failure| failure.seed).collect();
         shown.dedup();
         let hidden = self.tally.failing.saturating_sub(shown.len() as u64);
         if hidden > 0 {

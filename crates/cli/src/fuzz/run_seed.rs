@@ -136,10 +136,11 @@ enum SourceKind {
     Scenario(Arc<Scenario>),
 }
 
-/// A failed check.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct FuzzFailure {
     pub(crate) seed: u64,
+    /// The name under which result files store the failure: that of a property, or for example
+    /// [`EXPECTATION`].
     pub(crate) property: String,
     /// The text by which failures are grouped, such as the key of a [`Cause`].
     pub(crate) key: String,
@@ -148,22 +149,30 @@ pub(crate) struct FuzzFailure {
     pub(crate) detail: String,
 }
 
-/// The result of one seed.
 pub(crate) struct SeedResult {
     pub(crate) events: u64,
     pub(crate) digest: u64,
     pub(crate) coverage: Coverage,
     pub(crate) failures: Vec<FuzzFailure>,
+    /// The run's part of the totals. For a program, it is empty until `ProgramSearch::on_seed`
+    /// fills it in.
+    pub(super) tally: Tally,
+    /// `None` if the servers ran the core.
+    pub(super) program: Option<Box<ProgramRun>>,
+}
+
+/// A run of the core, before `--property` is applied.
+struct CoreRun {
+    events: u64,
+    digest: u64,
+    coverage: Coverage,
+    failures: Vec<FuzzFailure>,
     /// Reason why the run is inconclusive, which matters only if it has no failures.
     inconclusive: Option<InconclusiveReason>,
     /// Whether the run had a recovery phase, but did not have to recover.
     is_excused: bool,
-    /// The run's part of the totals. For a program, `ProgramSearch::on_seed` fills it in.
-    pub(super) tally: Tally,
-    pub(super) program: Option<Box<ProgramRun>>,
 }
 
-/// The part of a seed's result that only a program has.
 pub(super) struct ProgramRun {
     pub(super) summary: raftworks_harness::SeedResult,
     /// The whole run, if it failed.
@@ -176,7 +185,7 @@ impl FuzzSource {
         matches!(self.kind, SourceKind::Swarm(_))
     }
 
-    /// Runs the seeds against a program. Returns its harness, with `--property` applied.
+    /// Makes later seeds run against a program. Returns its harness, with `--property` applied.
     pub(super) fn use_program(&mut self, mut harness: Harness) -> Result<Harness, String> {
         if let SourceKind::Scenario(scenario) = &self.kind {
             program::check_supported(&harness, scenario)?;
@@ -184,6 +193,7 @@ impl FuzzSource {
 
         if let Some(target) = self.target {
             let capabilities = harness.implementation().capabilities();
+            // `--property` names either a safety property or liveness.
             let missing = match self.property() {
                 Some(property) => Requirement::missing_for(property, &capabilities),
                 None => Requirement::missing_for_liveness(&capabilities),
@@ -194,7 +204,8 @@ impl FuzzSource {
             harness = harness.only(target);
         }
 
-        Ok(self.program.insert(harness).clone())
+        self.program = Some(harness.clone());
+        Ok(harness)
     }
 
     /// Identifies the source in result files. Only results with equal names can be merged.
@@ -270,7 +281,6 @@ impl FuzzSource {
         }
     }
 
-    /// Runs a seed against the program of `harness`.
     pub(super) fn run_program(&self, harness: &Harness, seed: u64) -> Trial {
         match &self.kind {
             SourceKind::Swarm(_) => harness.run_seed(seed),
@@ -278,41 +288,50 @@ impl FuzzSource {
         }
     }
 
-    /// Runs a seed.
     pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
         if let Some(harness) = &self.program {
             return program_result(self.run_program(harness, seed));
         }
 
-        let mut result = match &self.kind {
+        let run = match &self.kind {
             SourceKind::Swarm(profile) => {
                 let (_, outcome) =
                     swarm::generate(seed, profile, &self.settings(), self.property());
-                swarm_result(outcome)
+                swarm_run(outcome)
             }
             SourceKind::Scenario(_) => run_scenario_file(&Arc::new(self.scenario(seed)), seed),
         };
+        self.core_result(seed, run)
+    }
+
+    /// Drops what `--property` excludes from `run`, and tallies the rest.
+    fn core_result(&self, seed: u64, run: CoreRun) -> SeedResult {
+        let mut failures = run.failures;
+        let mut inconclusive = run.inconclusive;
         if let Some(target) = self.target {
-            result
-                .failures
-                .retain(|failure| failure.target() == Some(target));
-            result
-                .inconclusive
-                .take_if(|reason| !reason.matters_to(self.target));
+            failures.retain(|failure| failure.target() == Some(target));
+            inconclusive = inconclusive.filter(|reason| reason.matters_to(self.target));
         }
 
-        let first = result
-            .failures
+        let first = failures
             .first()
             .map(|first| FailingRuns::one(seed, &first.key, &first.property));
-        result.tally = Tally::of_run(seed, first, result.inconclusive);
-        result.tally.excused = u64::from(result.is_excused);
+        let mut tally = Tally::of_run(seed, first, inconclusive);
+        tally.excused = u64::from(run.is_excused);
         if let Some(property) = self.property()
-            && !exercises(&result.coverage, property)
+            && !exercises(&run.coverage, property)
         {
-            result.tally.unexercised = Some(property.name().to_owned());
+            tally.unexercised = Some(property.name().to_owned());
         }
-        result
+
+        SeedResult {
+            events: run.events,
+            digest: run.digest,
+            coverage: run.coverage,
+            failures,
+            tally,
+            program: None,
+        }
     }
 }
 
@@ -348,8 +367,6 @@ fn program_result(trial: Trial) -> SeedResult {
         events: result.events,
         digest: result.digest,
         coverage: result.coverage.clone(),
-        inconclusive: result.inconclusive,
-        is_excused: result.excuse.is_some(),
         tally: Tally::default(),
         failures,
         program: Some(Box::new(ProgramRun {
@@ -359,7 +376,7 @@ fn program_result(trial: Trial) -> SeedResult {
     }
 }
 
-fn swarm_result(outcome: SwarmResult) -> SeedResult {
+fn swarm_run(outcome: SwarmResult) -> CoreRun {
     let seed = outcome.seed;
     let mut failures: Vec<FuzzFailure> = outcome
         .violations
@@ -391,27 +408,28 @@ fn swarm_result(outcome: SwarmResult) -> SeedResult {
         });
     }
 
-    SeedResult {
+    CoreRun {
         events: outcome.events,
         digest: outcome.digest.value(),
         inconclusive: outcome.inconclusive_reason(),
         is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
-        tally: Tally::default(),
         coverage: outcome.coverage,
         failures,
-        program: None,
     }
 }
 
 /// Runs a scenario from a file, and also checks its expectations.
-fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
+fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun {
     let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     world.omit_packets();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);
     let mut recovery = RecoveryMonitor::default();
 
-    while world.events() < Run::MAX_EVENTS && world.next_event_by(scenario.until).is_some() {
+    while world.events() < Run::MAX_EVENTS {
+        if world.next_event_by(scenario.until).is_none() {
+            break;
+        }
         checker.observe(&world);
         recovery.observe(&world);
     }
@@ -439,21 +457,19 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         }
     }
 
-    SeedResult {
+    CoreRun {
         events: world.events(),
         digest: world.digest().value(),
         coverage: world.coverage(),
         is_excused: recovery
             .verdict()
             .is_some_and(|verdict| !verdict.guaranteed),
-        tally: Tally::default(),
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)
         } else {
             InconclusiveReason::of_run(&world, &recovery, &expectations)
         },
         failures,
-        program: None,
     }
 }
 

@@ -18,7 +18,6 @@ impl fmt::Display for SeedRange {
     }
 }
 
-/// Parses a range such as `0..1000`.
 pub(crate) fn parse_seeds(text: &str) -> Result<SeedRange, String> {
     if let Some((from, to)) = text.split_once("..")
         && let (Ok(from), Ok(to)) = (from.parse::<u64>(), to.parse::<u64>())

@@ -47,6 +47,7 @@ pub(crate) struct ShrinkArguments {
 
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let mut source = arguments.source.source(arguments.file.as_deref())?;
+    // clap requires a file or `--seed`, so the default is never used.
     let own_seed = source.given_scenario().map(|scenario| scenario.seed);
     let seed = arguments.seed.or(own_seed).unwrap_or_default();
     if let Some(harness) = arguments.program.start(None)? {
@@ -131,11 +132,11 @@ fn write_result(arguments: &ShrinkArguments, text: &str) -> Result<(), String> {
     }
 }
 
-/// A minimized scenario.
 pub(crate) struct ShrunkScenario {
     scenario: Scenario,
     failure: FailurePoint,
     runs: u64,
+    /// False if Ctrl-C or the limit on runs ended the search first.
     done: bool,
 }
 
@@ -159,7 +160,8 @@ pub(crate) fn shrink(
     bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
 
     while shrinker.runs() < max_runs && !stop.load(Ordering::Relaxed) {
-        if shrinker.step(CANDIDATES_PER_BATCH) {
+        let is_done = shrinker.step(CANDIDATES_PER_BATCH);
+        if is_done {
             break;
         }
         bar.set_position(shrinker.runs());

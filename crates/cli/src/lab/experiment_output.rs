@@ -23,7 +23,6 @@ const QUANTILES: [(&str, f64); 5] = [
     ("max", 1.0),
 ];
 
-/// A report that [`print_report`] can print.
 pub(super) trait PrintableReport {
     /// Returns the human-readable form.
     fn text(&self) -> TextReport;
@@ -37,7 +36,6 @@ pub(super) trait PrintableReport {
     }
 }
 
-/// The result of a report's check.
 pub(super) struct ReportVerdict {
     pub(super) passed: bool,
     /// The text after `PASSED` or `FAILED`.
@@ -61,7 +59,6 @@ pub(super) struct TextReport {
     pub(super) notes: Vec<String>,
 }
 
-/// The output formats of experiments.
 #[derive(Clone, Copy)]
 pub(super) enum ReportFormat {
     Text,
@@ -120,6 +117,7 @@ fn to_json_lines(records: &[Value]) -> String {
 }
 
 fn to_csv(records: &[Value]) -> String {
+    // The first record determines the columns.
     let names = records
         .iter()
         .take(1)
@@ -146,7 +144,6 @@ fn scalars(record: &Value) -> impl Iterator<Item = (&String, &Value)> {
         .filter(|(_, value)| !value.is_array() && !value.is_object())
 }
 
-/// Returns the verdict of an experiment that measured nothing.
 pub(super) fn nothing_measured(reason: NoMeasurement) -> ReportVerdict {
     ReportVerdict::failed(format!("nothing was measured. {}", reason.describe()))
 }
@@ -167,6 +164,7 @@ pub(super) fn sample_headings(label: &str, metric: Metric) -> Vec<String> {
 
 /// Summarizes a sample as a table row.
 pub(super) fn sample_row(label: String, metric: Metric, sample: &Sample) -> Vec<String> {
+    // NaN stands for a value that the sample cannot provide. `cell` prints a placeholder for it.
     let (low, high) = sample.confidence_interval(metric.statistic());
     let interval = if low.is_nan() {
         cell(low)

@@ -16,7 +16,6 @@ pub(super) fn cell(value: f64) -> String {
     }
 }
 
-/// Builds a table row from fixed text.
 pub(crate) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     texts.into_iter().map(str::to_owned).collect()
 }

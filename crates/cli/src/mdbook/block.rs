@@ -19,7 +19,6 @@ const ATTRIBUTES: [&str; 12] = [
     "loading", "title",
 ];
 
-/// A chapter's source file and Markdown.
 pub(super) struct Chapter<'a> {
     pub(super) file: &'a Path,
     pub(super) text: &'a str,
@@ -112,23 +111,25 @@ impl Block<'_> {
         Ok(())
     }
 
-    /// Resolves `file` relative to the chapter's directory.
-    fn path_of(&self, file: &str) -> PathBuf {
+    fn path_in_chapter_dir(&self, file: &str) -> PathBuf {
         self.chapter.file.with_file_name("").join(file)
     }
 
-    /// Plays the recording in `file`, if this block is a player for one.
-    pub(super) fn recording(&self, file: &str) -> Option<Result<RecordedRun, String>> {
-        let path = self.path_of(file);
-        let is_recording =
-            self.is_player() && self.body.trim().is_empty() && recording_file::is_recording(&path);
-        is_recording.then(|| recording_file::play(&path).map_err(|error| self.error(&error, None)))
+    /// Plays the recording in `file`. Returns `None` unless this block is a player for one.
+    pub(super) fn recording(&self, file: &str) -> Result<Option<RecordedRun>, String> {
+        let path = self.path_in_chapter_dir(file);
+        if !self.is_player() || !self.body.trim().is_empty() || !recording_file::is_recording(&path)
+        {
+            return Ok(None);
+        }
+        let recorded = recording_file::play(&path).map_err(|error| self.error(&error, None))?;
+        Ok(Some(recorded))
     }
 
     /// Returns the block's scenario text: its body, or the contents of `file`.
     pub(super) fn text(&self, file: Option<&str>) -> Result<String, String> {
         match (file, self.body.trim().is_empty()) {
-            (Some(file), true) => input::scenario_text(&self.path_of(file))
+            (Some(file), true) => input::scenario_text(&self.path_in_chapter_dir(file))
                 .map_err(|error| self.error(&error, Some("the path is relative to the chapter"))),
             (Some(_), false) => Err(self.error("a block with file= must be empty", None)),
             (None, true) if self.is_player() => Err(self.error(
@@ -143,7 +144,7 @@ impl Block<'_> {
     pub(super) fn parse(&self, file: Option<&str>, text: &str) -> Result<Scenario, String> {
         Scenario::parse(text).map_err(|mut error| {
             if let Some(file) = file {
-                return input::format_parse_error(&self.path_of(file), text, &error);
+                return input::format_parse_error(&self.path_in_chapter_dir(file), text, &error);
             }
 
             let width = |text: &str, line: u32| {

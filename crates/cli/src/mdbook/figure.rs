@@ -29,9 +29,9 @@ pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
     let options = block.options()?;
     let file = value(&options, "file");
     if let Some(file) = file
-        && let Some(recorded) = block.recording(file)
+        && let Some(recorded) = block.recording(file)?
     {
-        return recording_player(&recorded?, file, &options)
+        return recording_player(&recorded, file, &options)
             .map_err(|error| block.error(&error, None));
     }
 
@@ -56,20 +56,23 @@ fn value<'a>(options: &Options<'a>, name: &str) -> Option<&'a str> {
     options.iter().find(|option| option.0 == name)?.1
 }
 
-/// Returns a `<raft-playground>` element with a poster inside.
+/// Returns a `<raft-playground>` element. It contains a *poster*: a still image for pages on which
+/// the player does not load, such as the print page.
 fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result<String, String> {
     let seed = value(options, "seed")
         .map_or(Ok(scenario.seed), str::parse)
         .map_err(|_| "invalid seed: expected a non-negative integer")?;
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut time = |name| {
+
+    // Searching for a caption advances `run`, so the search for `end` continues from that of `start`.
+    let mut resolve = |name| {
         value(options, name)
             .map(|when| resolve_time(&mut run, when))
             .transpose()
             .map_err(|error| format!("invalid {name}: {error}"))
     };
-    let start = time("start")?;
-    let end = time("end")?;
+    let start = resolve("start")?;
+    let end = resolve("end")?;
 
     crate::run_length::check_until(&run, start.max(end).unwrap_or_default())?;
     check_player_options(options)?;
@@ -105,7 +108,6 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     Ok(format!("{html}>{poster}</raft-playground>"))
 }
 
-/// Appends an attribute to the start tag in `html`.
 fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
     let _ = match value {
         Some(value) => write!(html, " {name}=\"{}\"", escape::html(value)),
@@ -158,17 +160,20 @@ fn recording_player(
 
 /// Rejects values that would otherwise fail only in the user's browser.
 fn check_player_options(options: &Options<'_>) -> Result<(), String> {
+    // The player's parser needs a scenario, so it gets the smallest one: `servers 1`.
+    const PLACEHOLDER_FRAGMENT: &str = "text=servers+1";
+
     for name in ["speed", "theme", "controls"] {
         if let Some(value) = value(options, name) {
             let query = format!("{name}={}", escape::url_path(value));
-            decode_embed(&query, "text=servers+1")
+            decode_embed(&query, PLACEHOLDER_FRAGMENT)
                 .map_err(|error| format!("invalid {name}: {error}"))?;
         }
     }
     Ok(())
 }
 
-/// Returns the first of `views` that can be rendered as an image.
+/// Returns the first of `views` that can be rendered as an image, or else the default subject.
 fn poster_subject(views: &str) -> Result<ImageSubject, String> {
     let mut subjects = Vec::new();
     for name in views.split_whitespace() {

@@ -47,7 +47,6 @@ enum Query {
     },
 }
 
-/// The settings from `book.toml` that the preprocessor needs.
 struct Config<'a> {
     /// The book's source directory.
     source: PathBuf,

@@ -23,7 +23,6 @@ pub(crate) fn exit_code(result: Result<u8, String>) -> ExitCode {
     }))
 }
 
-/// Returns [`SUCCESS`] or [`FAILURE`].
 pub(crate) fn success_if(passed: bool) -> u8 {
     if passed { SUCCESS } else { FAILURE }
 }

@@ -1,5 +1,6 @@
 //! Prints the comparison of Raft with CRDTs, for a scenario that has an `application`.
 
+use raftworks_check::LinearizabilityResult;
 use raftworks_labs::crdt::comparison::{
     CrdtComparison, RequestCounts, RequestRecord, SystemHistory, SystemReport,
 };
@@ -22,19 +23,20 @@ pub(super) fn text(comparison: &CrdtComparison) -> String {
     format!("{}{}\n", table(&rows), view::answer(comparison)).replace('\u{a0}', " ")
 }
 
-/// Returns the results for Raft and for CRDTs as a JSON object.
 pub(super) fn as_json(comparison: &CrdtComparison) -> Value {
+    let [raft_history, crdt_history] = &comparison.histories;
+    let [raft_report, crdt_report] = &comparison.reports;
     let partition_us = comparison
         .partition
         .as_ref()
         .map(|period| [Some(period.from.0), period.until.map(|at| at.0)]);
     json!({
         "application": comparison.app.name(),
-        "requests": comparison.histories[0].requests.len(),
+        "requests": raft_history.requests.len(),
         "partition_us": partition_us,
         "sides": comparison.counts().into_iter().map(side).collect::<Value>(),
-        "raft": system(&comparison.histories[0], &comparison.reports[0]),
-        "crdt": system(&comparison.histories[1], &comparison.reports[1]),
+        "raft": system(raft_history, raft_report),
+        "crdt": system(crdt_history, crdt_report),
     })
 }
 
@@ -58,8 +60,14 @@ fn system(history: &SystemHistory, report: &SystemReport) -> Value {
         .iter()
         .map(|&index| request(&history.requests[index]))
         .collect();
+    let linearizable = match report.linearizability {
+        LinearizabilityResult::Linearizable => Value::Bool(true),
+        LinearizabilityResult::NotLinearizable => Value::Bool(false),
+        LinearizabilityResult::Unknown => Value::Null,
+    };
+
     json!({
-        "linearizable": report.is_linearizable,
+        "linearizable": linearizable,
         "unanswered": history.unanswered(),
         "converged": report.converged,
         "catch_up_us": report.catch_up_us,

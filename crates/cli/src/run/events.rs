@@ -30,7 +30,8 @@ pub(super) fn json_line(event: &Event, caption: Option<&str>) -> Value {
     Value::Object(line)
 }
 
-/// Returns a program's description of the message `id`, whose term may be older than that in the ID.
+/// Returns a program's own description of the message `id`, or `None` if that is not a program's
+/// message in flight. The term in the description may be older than the term in `id`.
 pub(super) fn description(world: &ScenarioWorld, id: MessageId) -> Option<Value> {
     match &world.in_flight_message(id)?.packet {
         Packet::External(message) => Some(json!(message.info)),

@@ -71,13 +71,11 @@ pub(crate) struct RunArguments {
     program: ProgramArguments,
 }
 
-/// The result of a finished run.
 pub(crate) struct RunResult {
     /// The run, with its playhead at the end.
     pub(crate) run: Run,
     /// The time at which the run ended.
     pub(crate) until: Time,
-    /// One result for each expectation.
     pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
@@ -89,7 +87,8 @@ pub(crate) struct RunResult {
     pub(crate) recovery: RecoveryMonitor,
     /// The further results if the servers ran a program.
     pub(crate) program: Option<ProgramResult>,
-    /// The number of moves in a challenge's solution, if there is one, or the challenge's defect.
+    /// The result of checking a challenge: the number of moves in its solution, or an error if the
+    /// challenge is faulty. `Ok(None)` if there was no solution to check.
     pub(crate) solution: Result<Option<u32>, String>,
 }
 
@@ -197,8 +196,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let run = with_program(&run, &harness, arguments.until)?;
     let result = play(arguments, run, link_time, Some(&harness))?;
 
-    // The scenario may end before anything shows that an acknowledged command is lost. Check this
-    // even if a rule was broken, because the loss would be the harm that it caused.
+    // The scenario may end before anything shows that an acknowledged command is lost. Look for a
+    // lost command even after a broken rule, because the loss would show why that rule matters.
     let failure = result.program.as_ref().and_then(ProgramResult::failure);
     if failure.is_none_or(|failure| !harness.stops_at(&failure.kind))
         && arguments.until.is_none()
@@ -220,6 +219,7 @@ fn play(
     link_time: Option<Time>,
     harness: Option<&Harness>,
 ) -> Result<RunResult, String> {
+    // The monitor borrows this filter, so it cannot create the filter itself.
     let past_rules = harness.map(|harness| harness.filter().past_rules());
     let monitor = harness
         .zip(past_rules.as_ref())
@@ -236,7 +236,8 @@ fn play(
         _ => None,
     };
 
-    // As in fuzzing, a program's run continues until its liveness check is decided, by default.
+    // As in fuzzing, a program's run continues past the scenario's end until its liveness check is
+    // decided, unless `--until` fixes the end.
     let awaits_recovery = harness.is_some() && arguments.until.is_none();
     let deadline = |recovery: &RecoveryMonitor| {
         if awaits_recovery && recovery.is_pending() {
@@ -255,7 +256,7 @@ fn play(
 struct Observers<'a> {
     program: Option<ProgramMonitor<'a>>,
     checker: ExpectationChecker,
-    /// The input of `--explain`.
+    /// Present only with `--explain`.
     history: Option<RunHistory>,
     recovery: RecoveryMonitor,
     skipped: Vec<SkippedStep>,
@@ -295,7 +296,6 @@ impl<'a> Observers<'a> {
         })
     }
 
-    /// Observes the latest event of `run`.
     fn observe(&mut self, run: &Run) -> Result<(), String> {
         let world = run.world();
         if let Some(program) = &mut self.program {
@@ -359,7 +359,6 @@ impl<'a> Observers<'a> {
     }
 }
 
-/// Returns whether both paths refer to the same existing file.
 fn is_same_file(one: &Path, other: &Path) -> bool {
     let canonical = |path: &Path| path.canonicalize().ok();
     canonical(one).is_some() && canonical(one) == canonical(other)
@@ -369,7 +368,8 @@ fn is_same_file(one: &Path, other: &Path) -> bool {
 struct EventLog<'a> {
     path: &'a Path,
     file: BufWriter<File>,
-    /// The number of captions shown so far. It changes when an event shows a new one.
+    /// The number of captions shown as of the previous `write`. A different count means that the
+    /// latest event has shown a caption, so `write` must be called after each event.
     captions: u32,
 }
 

@@ -18,10 +18,13 @@ use crate::input::STANDARD_INPUT;
 use crate::program;
 use crate::recording_file::{playable, write_recording};
 
-/// Watches a program's run for its first failure that is not a known one, and for harm after it.
+/// Watches a program's run for failures, except the *known* ones that `--ignore` or `--set-aside`
+/// matches.
 pub(super) struct ProgramMonitor<'a> {
     harness: &'a Harness,
+    /// Stops at the first failure, even if that is only a broken rule.
     first: Watch<'a>,
+    /// Continues past broken rules, to find out whether a guarantee is violated as well.
     past_rules: Watch<'a>,
 }
 
@@ -32,13 +35,14 @@ struct Watch<'a> {
     at_failure: Option<ScenarioWorld>,
 }
 
-/// The result of a program's run.
 pub(crate) struct ProgramResult {
     report: Report,
     inconclusive: Option<InconclusiveReason>,
     /// Whether the library has acknowledged a command that no server has applied.
     awaits_acknowledged_command: bool,
     recording: Option<Recording>,
+    /// Set by [`ProgramResult::save`], which must precede `text` and `to_json` for them to name
+    /// the file.
     recording_path: Option<PathBuf>,
 }
 
@@ -101,7 +105,8 @@ impl<'a> ProgramMonitor<'a> {
 
         let trial = Trial::new(&outcome);
         let nondeterminism = match &outcome.failure {
-            // A second run would continue past `--until`, to the end of the liveness check.
+            // `--until` ended this run during its liveness check. A second run would continue to
+            // the end of that check, so its expectations would not be comparable.
             Some(failure) if is_recovering && failure.kind == FailureKind::Expectation => None,
             Some(_) => self.harness.nondeterminism(&trial),
             None => None,
@@ -128,7 +133,6 @@ impl<'a> ProgramMonitor<'a> {
     }
 }
 
-/// Fails if the program broke the protocol in the run that ended with `world`.
 fn check_protocol(outcome: &Outcome, world: &ScenarioWorld) -> Result<(), String> {
     if let Some(failure) = &outcome.failure
         && program::is_error(&failure.kind)
@@ -136,7 +140,7 @@ fn check_protocol(outcome: &Outcome, world: &ScenarioWorld) -> Result<(), String
         return Err(format!("at {}: {}", time(failure.time.0), failure.detail));
     }
 
-    // The monitor has not seen what followed a failure that was set aside.
+    // The monitor stops at a failure that `--set-aside` matches, so it misses a later error.
     if outcome.failure.is_none()
         && let Some(error) = world.node_error()
         && error.kind != NodeErrorKind::Panic

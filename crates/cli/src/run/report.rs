@@ -35,6 +35,7 @@ struct RunReport<'a> {
     servers: Vec<ServerReport>,
     violations: Vec<ViolationReport>,
     warnings: Vec<ViolationReport>,
+    /// The reason why the run was aborted.
     finding: Option<String>,
     recovery: Option<RecoveryReport>,
     expectations: Vec<ExpectationReport<'a>>,
@@ -46,6 +47,7 @@ struct RunReport<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     challenge_error: Option<&'a String>,
     skipped: &'a [SkippedStep],
+    /// The lines of the steps that were never triggered.
     waiting: Vec<u32>,
     linearizability: LinearizabilityReport,
     history: Vec<OperationReport>,
@@ -90,14 +92,12 @@ struct ExpectationReport<'a> {
     detail: String,
 }
 
-/// The result of the liveness check.
 #[derive(Serialize)]
 struct RecoveryReport {
     holds: bool,
     detail: String,
 }
 
-/// Returns the result in the shape that `--json` prints.
 pub(crate) fn json(result: &RunResult) -> impl Serialize {
     let world = result.run.world();
     RunReport {
@@ -304,7 +304,6 @@ fn add_disabled_rules(out: &mut String, world: &ScenarioWorld) {
     }
 }
 
-/// Adds the table with each server's final state.
 fn add_servers(out: &mut String, world: &ScenarioWorld) {
     out.push_str("server  role           term  log  committed  applied  state\n");
     for host in world.hosts() {

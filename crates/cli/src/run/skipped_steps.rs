@@ -14,7 +14,6 @@ pub(crate) struct SkippedStep {
     pub(crate) lines: Vec<u32>,
     /// The action, in the scenario language.
     pub(crate) action: String,
-    /// The reason.
     pub(crate) why: String,
 }
 

@@ -11,7 +11,6 @@ pub(crate) struct CompletionsArguments {
     shell: Shell,
 }
 
-/// Prints the completion script.
 pub(crate) fn completions(
     mut command: Command,
     arguments: &CompletionsArguments,

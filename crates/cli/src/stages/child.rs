@@ -2,8 +2,8 @@
 //!
 //! QuickJS is written in C, and some input overflows its stack. A grader needs a result even then.
 //! The child gets the parent's command line, reads the source from standard input, and writes a
-//! [`StageReport`] or an error to standard output. Its end also stops a thread that hangs in a
-//! built-in function, which would otherwise slow down the following stages.
+//! [`StageReport`] or an error to standard output. The child's exit also stops a thread that hangs
+//! in a built-in function, which would otherwise slow down the following stages.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -50,6 +50,7 @@ pub(super) fn test_stage(
     serde_json::from_slice(&output.stdout).unwrap_or_else(|_| {
         let error = format!("the JavaScript engine crashed ({})", output.status);
         let outcome = Outcome::Aborted(ProgramError::Failed(error));
+        // A session that has not started lists the stage's scenarios as not run.
         let scenarios = Session::new(stage, 0..0, None).scenarios();
         Ok(StageReport::new(stage, subject, &outcome, &scenarios))
     })
@@ -60,6 +61,7 @@ fn run_child(source: &str, stage: Stage, time_left: Duration) -> io::Result<Outp
         .arg("test")
         .arg(format!("--child-stage={stage}"))
         .arg(format!("--child-milliseconds={}", time_left.as_millis()))
+        // The parent's own arguments, after `raftworks test`.
         .args(std::env::args_os().skip(2))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

@@ -30,12 +30,15 @@ pub(super) struct Subject {
     /// The name of the file.
     pub(super) name: String,
     pub(super) language: SourceLanguage,
-    /// The text of the file, if it is known.
+    /// The text of the file. A script always has it, but a program need not report it.
     pub(super) source: Option<String>,
 }
 
-/// The description of the code, and either the code or the outcome if it cannot run.
-type Opened = (Subject, Result<Code, Outcome>);
+pub(super) struct Opened {
+    pub(super) subject: Subject,
+    /// The code, or the outcome of the test if the code cannot run at all.
+    pub(super) code: Result<Code, Outcome>,
+}
 
 impl Code {
     /// Compiles a JavaScript file.
@@ -43,13 +46,19 @@ impl Code {
         let source = subject.source.as_deref().unwrap_or_default();
         let engine = QuickJs::new().map_err(|error| error.to_string())?;
         let code = Script::load(engine, source).map(|_| Code::Script(source.into()));
-        Ok((subject, code.map_err(Outcome::NotLoaded)))
+        Ok(Opened {
+            subject,
+            code: code.map_err(Outcome::NotLoaded),
+        })
     }
 
     /// Starts a program once, so that a command such as `go run` compiles it only once too.
     pub(super) fn process(command: ProgramCommand) -> Result<Opened, String> {
         match HandlerProcess::start(&command) {
-            Ok(process) => Ok((Subject::of(&process), Ok(Code::Process(command)))),
+            Ok(process) => Ok(Opened {
+                subject: Subject::of(&process),
+                code: Ok(Code::Process(command)),
+            }),
             Err(StartError::Command(message)) => Err(message),
             Err(StartError::Handshake(message)) => {
                 let subject = Subject {
@@ -58,7 +67,10 @@ impl Code {
                     source: None,
                 };
                 let outcome = Outcome::Aborted(ProgramError::Failed(message));
-                Ok((subject, Err(outcome)))
+                Ok(Opened {
+                    subject,
+                    code: Err(outcome),
+                })
             }
         }
     }
@@ -80,11 +92,11 @@ impl Code {
     }
 }
 
-/// Reads a JavaScript file.
 pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> {
     reject_other_language(path, stage)?;
 
-    // Graders need a report for every file, whatever its size or encoding.
+    // Graders need a report for every file, whatever its size or encoding. Reading past the limit
+    // lets `Script::load` report a file as too large.
     let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
     let source = source
         .strip_prefix(input::BYTE_ORDER_MARK)
@@ -123,6 +135,7 @@ impl Subject {
             language: match process.language() {
                 Some("python") => SourceLanguage::Python,
                 Some("go") => SourceLanguage::Go,
+                // Any other language gets the protocol's own names, which are JavaScript's.
                 _ => SourceLanguage::JavaScript,
             },
             source: process.source().map(str::to_owned),

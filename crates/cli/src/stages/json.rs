@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use super::code::Subject;
 use super::{FailedRun, Outcome};
 
+/// The result of one stage. A field that does not apply to its `status` is `null`.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct TestReport {
     pub(super) stage: u8,
@@ -20,7 +21,9 @@ pub(super) struct TestReport {
     status: Status,
     pub(super) headline: String,
     details: String,
+    /// The text that the explanation quotes, such as an error message.
     message: Option<String>,
+    /// The line at fault in the learner's file, or else the first line of the handler.
     line: Option<u32>,
     digest: Option<String>,
     run: Value,
@@ -76,6 +79,7 @@ pub(super) fn report(
     outcome: &Outcome,
     scenarios: &[ScenarioResult],
 ) -> TestReport {
+    // The fields that depend on the outcome. The common ones are added below.
     let report = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
         Outcome::Inconclusive(totals) => TestReport {

@@ -53,7 +53,6 @@ fn suite(stage: &StageReport) -> String {
     xml + "  </testsuite>\n"
 }
 
-/// Returns the XML inside a `<testcase>` element.
 fn case_content(result: &TestResult<'_>, stage: &StageReport) -> String {
     match result {
         TestResult::Passed => String::new(),

@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::{ArgGroup, Args};
-use code::{Code, Subject};
+use code::{Code, Opened, Subject};
 use raftworks_harness::{Pool, ProgramCommand};
 use raftworks_scenario::recording::ReportedFailure;
 use raftworks_stages::explain::Explanation;
@@ -94,7 +94,6 @@ struct StageReport {
     json: json::TestReport,
 }
 
-/// The result of a test.
 enum Outcome {
     Passed(Totals),
     /// No run failed, but too many were inconclusive.
@@ -112,7 +111,6 @@ enum Outcome {
     TimedOut(Duration),
 }
 
-/// A failing run with its explanation.
 struct FailedRun {
     replay: Replay,
     explanation: Explanation,
@@ -207,6 +205,7 @@ fn conclude(arguments: &TestArguments, reports: &[StageReport]) -> Result<u8, St
     let results: Vec<_> = reports.iter().map(|report| &report.json).collect();
     let passed = results.iter().filter(|result| result.ok).count();
     match (arguments.stages, arguments.json) {
+        // `print_stage` has already printed the verdict.
         (Stages::One(_), false) => {}
         (Stages::One(_), true) => output::print_json(results[0])?,
         (Stages::All, false) => {
@@ -227,7 +226,8 @@ fn test_stage(
     let timeout = arguments
         .reply_timeout
         .unwrap_or(ProgramCommand::REPLY_TIMEOUT);
-    let (subject, code) = match (&arguments.file, arguments.command.split_first()) {
+    let Opened { subject, code } = match (&arguments.file, arguments.command.split_first()) {
+        // A file is tested only in a child, which gets the source from its parent.
         (Some(path), _) => Code::script(child::receive_script(path)?)?,
         (None, Some((program, rest))) => {
             Code::process(ProgramCommand::new(program, rest).reply_timeout(timeout))?
@@ -324,7 +324,7 @@ impl FailedRun {
             .ok_or("the replay of the failure passed")?;
 
         // A grader's directory may be read-only, and the verdict matters more.
-        let recording = save(&replay, &explanation, directory);
+        let recording = save_recording(&replay, &explanation, directory);
         Ok(FailedRun {
             recording: recording.inspect_err(|error| output::warning(error)).ok(),
             digest,
@@ -334,8 +334,11 @@ impl FailedRun {
     }
 }
 
-/// Writes the recording of `replay` to `directory`, and returns its path.
-fn save(replay: &Replay, explanation: &Explanation, directory: &Path) -> Result<PathBuf, String> {
+fn save_recording(
+    replay: &Replay,
+    explanation: &Explanation,
+    directory: &Path,
+) -> Result<PathBuf, String> {
     let headline = explanation.headline.to_string();
     let details = match &explanation.quote {
         Some(quote) => format!("{quote} {}", explanation.details),

@@ -48,7 +48,8 @@ macro_rules! template {
 }
 
 impl Language {
-    /// Returns the files of a project, except its README.
+    /// Returns the name and contents of each file of a project, except its README. The file that
+    /// the learner edits comes first.
     fn files(self, stage: Stage) -> Vec<(&'static str, &'static str)> {
         match self {
             Language::Js => vec![("raft.js", stage.starting_file())],
@@ -89,8 +90,9 @@ impl Language {
         for part in text.split_inclusive(is_separator) {
             let word = part.trim_end_matches(is_separator);
             let name = match self {
+                // A word before `(` is a function, which Go capitalizes to export it.
                 Language::Go if part.ends_with('(') => capitalize(word),
-                _ => self.name(word),
+                _ => self.translate_word(word),
             };
             translated.push_str(&name);
             translated.push_str(&part[word.len()..]);
@@ -98,8 +100,7 @@ impl Language {
         translated
     }
 
-    /// Translates one word, which need not be a name.
-    fn name(self, word: &str) -> String {
+    fn translate_word(self, word: &str) -> String {
         let is_camel_case =
             word.starts_with(char::is_lowercase) && word.contains(char::is_uppercase);
         match self {
@@ -145,7 +146,7 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
     Ok(SUCCESS)
 }
 
-/// Writes each named text to `directory`. Writes nothing if one of the files already exists.
+/// Writes nothing if one of the files already exists.
 fn write_files(directory: &Path, files: &[(&str, &str)]) -> Result<(), String> {
     let files: Vec<(PathBuf, &str)> = files
         .iter()
@@ -216,7 +217,7 @@ fn task(language: Language, stage: Stage) -> String {
     );
 
     for rule in task.rules {
-        let function = language.name(rule.function);
+        let function = language.translate_word(rule.function);
         let rule_text = language.translate(rule.text);
         let _ = writeln!(text, "- `{function}`: {rule_text} ({})", rule.section);
     }

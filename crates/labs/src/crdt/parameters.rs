@@ -154,6 +154,8 @@ mod tests {
                     .reports
                     .map(|report| report.final_value);
 
+                // Servers 1 and 4 each receive a withdrawal of 80 from a balance of 100. The second
+                // comes 1.2 s after the partition has begun.
                 let is_separated = !sides.contains("1 4") && partition_ms > 1_200;
                 let with_crdts = if is_separated { -60 } else { 20 };
                 assert_eq!(balances, [20, with_crdts], "{parameters:?}");

@@ -20,6 +20,7 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     let mut run = IdleRun::new(scenario, seed);
     let timeout_us = scenario.cluster.election_timeout.max_us;
 
+    // Start over if the cluster has no working leader when the crash is due.
     let (leader, crash_at) = loop {
         let start = run.advance_until_working()?;
         let heartbeat_us = run.heartbeat_us();
@@ -44,9 +45,16 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     Some(recovered_at.0.saturating_sub(crash_at.0))
 }
 
-/// Watches the first leader until another server times out. Returns whether one did and for how
-/// many microseconds the leader was watched, or `None` if no leader committed anything.
-pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool, u64)> {
+#[derive(Default)]
+pub(super) struct Observation {
+    /// Whether a timeout started an election or a pre-vote.
+    pub(super) timed_out: bool,
+    pub(super) watched_us: u64,
+}
+
+/// Watches the first leader until a server times out, or for [`WATCHED_HEARTBEATS`] intervals.
+/// Returns `None` if there never was a working leader.
+pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<Observation> {
     let mut run = IdleRun::new(scenario, seed);
     let elected_at = run.advance_until_working()?;
 
@@ -56,13 +64,19 @@ pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool,
 
     let end = start.after_us(WATCHED_HEARTBEATS * run.heartbeat_us());
     let mut timed_out = false;
-    while !timed_out && run.step_by(end) {
-        timed_out = run.has_note(is_timeout);
+    while run.step_by(end) {
+        if run.has_note(is_timeout) {
+            timed_out = true;
+            break;
+        }
     }
-    Some((timed_out, run.world.now().0.saturating_sub(start.0)))
+
+    Some(Observation {
+        timed_out,
+        watched_us: run.world.now().0.saturating_sub(start.0),
+    })
 }
 
-/// Returns whether a note reports an election, or a pre-vote, that a timeout started.
 fn is_timeout(note: &Note) -> bool {
     matches!(
         note,
@@ -71,7 +85,6 @@ fn is_timeout(note: &Note) -> bool {
     )
 }
 
-/// A run that records its downtime, and stops after [`MAX_EVENTS`].
 struct IdleRun {
     world: ScenarioWorld,
     until: Time,

@@ -45,7 +45,7 @@ impl NoMeasurement {
         let values = sample.values();
         match metric {
             Metric::Throughput => !values.iter().any(|rate| *rate > 0.0),
-            _ => !values.iter().any(|value| value.is_finite()),
+            Metric::Failover | Metric::Latency => !values.iter().any(|value| value.is_finite()),
         }
     }
 
@@ -80,6 +80,7 @@ impl NoMeasurement {
         } else if metric.needs_requests() {
             NoMeasurement::NoRequests
         } else if !sample.values().is_empty() {
+            // There were outages, but none of their durations is finite.
             NoMeasurement::NoRecovery
         } else if injected {
             NoMeasurement::NoOutage
@@ -91,7 +92,7 @@ impl NoMeasurement {
         Some(reason)
     }
 
-    /// Describes the reason.
+    /// Explains the reason to the user, and suggests a range if the election timeout is fixed.
     pub fn describe(self) -> String {
         match self {
             NoMeasurement::NoLeader {
@@ -121,7 +122,6 @@ impl NoMeasurement {
     }
 }
 
-/// Returns whether a scenario has a step that could cause a failover.
 fn has_faults(scenario: &Scenario) -> bool {
     actions(scenario).any(is_fault)
 }
@@ -137,7 +137,6 @@ pub(super) struct Milestones {
 }
 
 impl Milestones {
-    /// Updates the milestones after an event.
     pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         self.elected = self.elected || world.leader().is_some();
         self.committed = self.committed || world.hosts().iter().any(|host| host.committed().0 > 0);

@@ -43,7 +43,7 @@ pub(super) fn failovers(world: &ScenarioWorld) -> Vec<Option<u64>> {
         .downtime()
         .into_iter()
         .flat_map(Downtime::outages)
-        .skip(1)
+        .skip(1) // The first outage is the election at startup.
         .filter(|outage| outage.is_failover || outage.end.is_none())
         .map(|outage| Some(outage.end?.0 - outage.start.0))
         .collect()
@@ -81,12 +81,14 @@ pub fn workload_start_us(scenario: &Scenario) -> u64 {
         .min(scenario.until.0)
 }
 
-/// Returns the time that the cluster needs to become ready while its clients are idle. A fault ends
-/// the warm-up early, because its effect must be measured. Faults at time zero are the initial
-/// conditions, such as a slow link, and count only if the cluster is not ready before the next one.
+/// Returns the time at which the clients should start, which is normally when the cluster
+/// [is ready](is_ready) in a run without them.
 ///
-/// Returns 0 if there are no clients. The same holds if the cluster never becomes ready, so that the
-/// requests are sent and count as failures.
+/// A fault that comes earlier ends the warm-up, because the clients must see its effect. Faults at
+/// time zero, such as a slow link, are initial conditions and do not end it. But if the cluster is
+/// still not ready at the next fault, those may be the cause, so there is no warm-up.
+///
+/// There is also none if the cluster never becomes ready, so that the requests count as failures.
 fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
     if scenario.cluster.clients.is_empty() {
         return 0;
@@ -99,7 +101,7 @@ fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
     let idle = Arc::new(idle);
 
     let mut world = new_world(&idle, seed);
-    let mut first_fault_us = None;
+    let mut has_initial_fault = false;
     while has_next_event(&world, &idle) {
         world.step();
         let now_us = world.now().0;
@@ -108,10 +110,10 @@ fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
         }
 
         if has_just_been_disturbed(&world) {
-            let first_us = *first_fault_us.get_or_insert(now_us);
             if now_us > 0 {
-                return first_us;
+                return if has_initial_fault { 0 } else { now_us };
             }
+            has_initial_fault = true;
         }
     }
     0

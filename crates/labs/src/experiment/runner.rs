@@ -12,7 +12,7 @@ pub fn run_all(series: &[Series]) -> Vec<Vec<Trial>> {
 pub struct Runner {
     jobs: Vec<Job>,
     series_count: usize,
-    /// The number of jobs that have been handed out.
+    /// The number of jobs that [`Self::next_job`] has handed out, which are the first in `jobs`.
     started: usize,
 }
 
@@ -20,6 +20,7 @@ pub struct Runner {
 struct Job {
     series_index: usize,
     batch: Series,
+    /// The results, or `None` until the job has finished.
     trials: Option<Vec<Trial>>,
 }
 
@@ -105,6 +106,7 @@ mod tests {
         for (number, batch) in jobs[1..].iter().rev() {
             runner.record(*number, batch.run());
         }
+        // In batches of 20, the series make three jobs and one. Only the first has no result.
         assert_eq!(runner.percent_done(), 75);
 
         let (number, batch) = runner.unfinished_job().unwrap();

@@ -43,27 +43,37 @@ pub struct Trial {
     pub(super) reached: Milestones,
 }
 
+impl Trial {
+    fn single(value: f64) -> Trial {
+        Trial {
+            values: vec![value],
+            ..Trial::default()
+        }
+    }
+}
+
 impl Probe {
     fn run(self, scenario: &Arc<Scenario>, seed: u64) -> Trial {
-        let mut trial = Trial::default();
-        let value = match self {
-            Probe::Metric(metric) => return metric.measure(scenario, seed),
-            Probe::LeaderCrash => to_ms(crash_leader(scenario, seed)),
+        match self {
+            Probe::Metric(metric) => metric.measure(scenario, seed),
+            Probe::LeaderCrash => Trial::single(to_ms(crash_leader(scenario, seed))),
             Probe::HealthyLeader => {
-                let (timed_out, watched_us) = watch_leader(scenario, seed).unwrap_or_default();
-                trial.seconds = watched_us as f64 / 1e6;
-                f64::from(timed_out)
+                // A run without a leader adds neither timeouts nor time to the measured rate.
+                let observation = watch_leader(scenario, seed).unwrap_or_default();
+                Trial {
+                    seconds: observation.watched_us as f64 / 1e6,
+                    ..Trial::single(f64::from(observation.timed_out))
+                }
             }
             Probe::FirstElection {
                 end,
                 crash_window_us,
             } => {
                 let crash_ms = heartbeat_phase(seed) * (crash_window_us as f64 / 1_000.0);
-                (to_ms(first_election(scenario, seed, end)) - crash_ms).max(0.0)
+                let elected_ms = to_ms(first_election(scenario, seed, end));
+                Trial::single((elected_ms - crash_ms).max(0.0))
             }
-        };
-        trial.values.push(value);
-        trial
+        }
     }
 
     /// Returns the number of trials in a job. Short trials are batched to save messages.

@@ -186,6 +186,7 @@ impl Sample {
 
     /// Computes a statistic as if run `i` had occurred `weights[i]` times.
     fn weighted(&self, statistic: Statistic, weights: &[u32]) -> f64 {
+        // `ratio_to` draws only from the runs that both samples have, so further runs weigh nothing.
         let weight = |run: &u32| f64::from(weights.get(*run as usize).copied().unwrap_or(0));
         let total: f64 = self.runs.iter().map(weight).sum();
         let tagged = self.values.iter().zip(&self.runs);
@@ -250,6 +251,7 @@ fn bootstrap_interval(
     let estimates = Sample::new((0..RESAMPLES).map(|resample| {
         weights.fill(0);
         for draw in 0..run_count as u64 {
+            // Each draw of each resample has its own position in one fixed random sequence.
             let run = SplitMix64::output_at(resample << 32 | draw) as usize % run_count;
             weights[run] += 1;
         }
@@ -274,9 +276,13 @@ pub(crate) fn median_delay_us(delay: DelayDistribution) -> u64 {
 mod tests {
     use super::*;
 
-    /// Returns a permutation of 1 to 100, with `offset` added to each value.
+    /// Permutes the runs 0 to 99 into the values 1 to 100, because 37 and 100 are coprime.
+    fn shuffled(run: u32) -> u32 {
+        run * 37 % 100 + 1
+    }
+
     fn one_to_100(offset: u32) -> Sample {
-        Sample::new((0..100).map(|run| f64::from(run * 37 % 100 + 1 + offset)))
+        Sample::new((0..100).map(|run| f64::from(shuffled(run) + offset)))
     }
 
     #[test]
@@ -301,7 +307,7 @@ mod tests {
         assert!((low - 44.8).abs() < 1.0 && (high - 56.2).abs() < 1.0);
 
         // Ten equal values per run carry no more information than one.
-        let runs = (0..100).map(|run| [f64::from(run * 37 % 100 + 1); 10]);
+        let runs = (0..100).map(|run| [f64::from(shuffled(run)); 10]);
         let (low, high) = Sample::from_runs(runs).confidence_interval(Statistic::MEDIAN);
         assert!((low - 40.0).abs() <= 3.0 && (high - 60.0).abs() <= 3.0);
     }
@@ -318,7 +324,8 @@ mod tests {
 
     #[test]
     fn intervals_contain_the_true_value_as_often_as_stated() {
-        // The median and the mean of the uniform distribution are both 0.5.
+        // Bit 60 keeps these draws apart from the bootstrap's, and 53 bits fill an `f64`. The median
+        // and the mean of the uniform distribution are both 0.5.
         let uniform =
             |index: u64| (SplitMix64::output_at(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
         for statistic in [Statistic::MEDIAN, Statistic::Mean] {
@@ -329,6 +336,7 @@ mod tests {
                     (low..=high).contains(&0.5)
                 })
                 .count();
+            // 95% would be 285 hits, with a standard deviation of about 4.
             assert!(hits >= 277, "{statistic:?}: {hits} of 300");
         }
     }

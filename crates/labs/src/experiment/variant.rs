@@ -64,12 +64,13 @@ pub fn sets_seed(overrides: &str) -> bool {
         .any(|line| first_word(line) == Some("seed"))
 }
 
-/// Parses `lines` followed by `overrides`, without the lines that those replace.
+/// Parses `lines` followed by `overrides`. If an override repeats a statement that may occur only
+/// once, the original line is dropped.
 fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenario, ParseError> {
     loop {
         let combined = [&lines.join("\n"), "\n", overrides].concat();
         match overridden_line(&lines, &combined) {
-            // Removing the line would change the line numbers in errors.
+            // Blank the line, because removing it would change the line numbers in errors.
             Some(index) => lines[index] = "",
             None => return Scenario::parse(&combined),
         }
@@ -107,7 +108,8 @@ fn inherit_parameters(client: &str, original: &str) -> String {
     let mut parameters = client_parameters(client);
     let mut replaced: Vec<&str> = parameters.iter().map(|words| words[0]).collect();
 
-    // A client is either a closed loop or an open one.
+    // A client either waits for each response (`pause`) or sends at a given rate (`every`, limited
+    // by `outstanding`), so choosing one mode drops the parameters of the other.
     if replaced.contains(&"pause") {
         replaced.extend(["every", "outstanding"]);
     } else if replaced.contains(&"every") {
@@ -193,7 +195,8 @@ impl SweepParameter {
     /// Returns a variant of the scenario `text` for each value. A swept client keeps its other
     /// parameters.
     pub fn variants(&self, text: &str) -> Result<Vec<ScenarioVariant>, OverrideError> {
-        // Every value must replace the same client, so the line without a value selects it.
+        // All variants must replace the same client. A value could make another client the most
+        // similar one, so the client is chosen by the swept line without its list.
         let name = self.name();
         let lines: Vec<&str> = text.lines().collect();
         let pattern = name.split(';').find(|statement| is_client(statement));

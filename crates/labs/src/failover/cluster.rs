@@ -28,20 +28,18 @@ const RUN_TIMEOUTS: u64 = 60;
 pub(super) const DISK_SPREAD: f64 = 2.13;
 /// The 99th percentile of the standard normal distribution.
 const Z_99: f64 = 2.33;
-/// One percent, in parts per million.
 const ONE_PERCENT_PPM: u32 = 10_000;
 
 /// A cluster in which all servers run and all links are connected.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cluster {
     pub(super) settings: ClusterSettings,
-    /// The links between members, sorted by sender and then by receiver.
+    /// Sorted by sender and then by receiver, because [`Self::link`] uses a binary search.
     pub(super) links: Vec<MemberLink>,
     /// The members whose disks have a latency of their own.
     disks: Vec<(ServerId, DelayDistribution)>,
 }
 
-/// A directed link between two members.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct MemberLink {
     pub(super) from: ServerId,
@@ -102,7 +100,6 @@ impl Cluster {
         self.largest_quorum() < self.voters().len()
     }
 
-    /// Returns the size of the election quorum or the commit quorum, whichever is larger.
     pub(super) fn largest_quorum(&self) -> usize {
         let quorums = self
             .settings
@@ -289,6 +286,8 @@ impl Cluster {
         links.chain([&mut self.settings.link]).for_each(change);
     }
 
+    /// Returns at least 1, so that the result can be a divisor. A lone member has no links, so the
+    /// default link settings stand in for them.
     fn longest_round_trip_us(&self, one_way_us: fn(LinkSettings) -> u64) -> u64 {
         self.links
             .iter()
@@ -309,7 +308,8 @@ impl Cluster {
         Some(self.links[index].settings)
     }
 
-    /// Returns one `link` line for each sender and each of its non-default settings.
+    /// Returns the scenario's `link` lines for the links that differ from the default. Links with
+    /// the same sender and the same settings share a line.
     fn initial_links(&self) -> Vec<InitialLink> {
         let mut groups: Vec<LinkGroup> = Vec::new();
         for &MemberLink { from, to, settings } in &self.links {
@@ -337,7 +337,6 @@ impl Cluster {
     }
 }
 
-/// Links that have the same sender and the same settings.
 struct LinkGroup {
     from: ServerId,
     receivers: Vec<Selector>,
@@ -357,6 +356,7 @@ impl LinkGroup {
                 latency: Some(link.latency),
                 loss_ppm: Some(link.loss_ppm),
                 duplicate_ppm: Some(link.duplicate_ppm),
+                // Zero turns these features off, and is left out of the line.
                 corrupt_ppm: (link.corrupt_ppm > 0).then_some(link.corrupt_ppm),
                 jitter_us: (link.jitter_us > 0).then_some(link.jitter_us),
                 stragglers: (link.straggler_ppm > 0)
@@ -415,6 +415,7 @@ mod tests {
             cluster.round_trip_p99_us(),
             cluster.disk_us(),
         ];
+        // The slowest round trip is 2 × 10 ms, and jitter adds up to 1 ms in each direction.
         assert_eq!(times_us, [20_000, 22_000, 9_000]);
 
         let text = cluster.scenario().to_string();

@@ -55,14 +55,16 @@ impl ElectionTiming {
     pub(crate) fn case_with_time_limit(self, heartbeat_us: u64, limit_s: u64) -> FailoverCase {
         let (min, max) = self.election_timeout;
 
-        // One direction takes half of the round trip on average.
+        // One direction takes from 20% to 80% of the round trip, which is half on average.
         let fast = self.round_trip_us / 5;
         let slow = (self.round_trip_us * 4).div_ceil(5);
         let fast_disk = self.disk_us as f64 / DISK_SPREAD;
         let slow_disk = self.disk_us as f64 * DISK_SPREAD;
 
+        let name = DelayDistribution::between(min, max).to_string();
         FailoverCase {
-            name: DelayDistribution::between(min, max).to_string(),
+            short_name: name.clone(),
+            name,
             text: format!(
                 "servers 5\nuntil {limit_s}s\nelection-timeout {min}us..{max}us\n\
                  heartbeat {heartbeat_us}us\nlatency {fast}us..{slow}us\n\
@@ -83,6 +85,8 @@ impl ElectionTiming {
 pub struct FailoverCase {
     /// The label in reports.
     pub name: String,
+    /// The label in charts and in the playground's table. Two cases may share it.
+    pub short_name: String,
     /// The text of a scenario that starts without a leader.
     pub text: String,
     /// The default number of runs.
@@ -190,12 +194,6 @@ impl FailoverResults {
         }
     }
 
-    /// Returns the case's name without "(lower half)", and with an en dash in its range.
-    pub(super) fn short_name(&self) -> String {
-        let name = self.case.name.split(" (").next().unwrap_or_default();
-        name.replace('-', "\u{2013}")
-    }
-
     /// Returns the curve of the failover times, with the published quantiles.
     pub(super) fn curve(&self) -> CdfCurve<'_> {
         let published = self
@@ -207,7 +205,7 @@ impl FailoverResults {
                 Statistic::Mean => None,
             });
         CdfCurve {
-            name: self.short_name(),
+            name: self.case.short_name.clone(),
             sample: &self.times_ms,
             published: published.collect(),
         }

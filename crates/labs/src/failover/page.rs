@@ -28,10 +28,9 @@ pub const TAB: Tab = Tab::Lab("failover");
 /// The accepted timers, which bound the work that a link can ask for.
 const TIMER_RANGE_US: RangeInclusive<u64> = 5_000..=30_000_000;
 
-/// Crashes of the leader of the user's cluster.
+/// Asks how long the user's cluster takes to recover from a crash of its leader.
 struct FailoverQuestion(Cluster);
 
-/// The paper's experiment.
 struct Figure16Question(Reproduction);
 
 /// Describes the lab's page.
@@ -149,30 +148,33 @@ impl Question for FailoverQuestion {
         let times_ms = Sample::of(&results[0]);
         let completed = times_ms.finite_count();
         let total = times_ms.run_count();
-        let mut answer = Answer {
-            headline: t!("failover-incomplete", completed, total),
-            method: t!("failover-method"),
-            ..Answer::default()
-        };
+        let method = t!("failover-method");
         if completed == 0 {
-            return answer;
+            return Answer {
+                headline: t!("failover-incomplete", completed, total),
+                method,
+                ..Answer::default()
+            };
         }
 
-        if completed == total {
+        let headline = if completed == total {
             let [p50, p99] = [0.5, 0.99]
                 .map(|fraction| AxisUnit::Milliseconds.format(times_ms.quantile(fraction)));
-            answer.headline = t!("failover-times", p50, p99);
-        }
+            t!("failover-times", p50, p99)
+        } else {
+            t!("failover-incomplete", completed, total)
+        };
 
-        answer.tables.push(percentile_table(&times_ms));
-        answer.chart = Some(Box::new(move |size| {
-            distribution_chart(
-                Metric::Failover,
-                &[CdfCurve::new(String::new(), &times_ms)],
-                size,
-            )
-        }));
-        answer
+        Answer {
+            headline,
+            details: Vec::new(),
+            tables: vec![percentile_table(&times_ms)],
+            chart: Some(Box::new(move |size| {
+                let curve = CdfCurve::new(String::new(), &times_ms);
+                distribution_chart(Metric::Failover, &[curve], size)
+            })),
+            method,
+        }
     }
 
     fn scenario(&self) -> Option<Scenario> {
@@ -216,7 +218,7 @@ impl Question for Figure16Question {
         let mut rows = Vec::new();
         let mut largest_deviation = 0.0_f64;
         for result in report.distinct() {
-            let mut row = vec![result.short_name()];
+            let mut row = vec![result.case.short_name.clone()];
             for fraction in FIGURE_16_QUANTILES {
                 row.push(result.comparison(Statistic::Quantile(fraction)));
             }

@@ -82,7 +82,8 @@ fn figure_16_case(index: usize) -> FailoverCase {
         ..ElectionTiming::PAPER
     };
 
-    // A quantile without a tolerance is not compared.
+    // Each of `FIGURE_16_QUANTILES` gets a relative tolerance, which is wider for the narrowest
+    // ranges. A fixed timeout has too few runs for a 99th percentile, so that is not compared.
     let (runs, tolerances): (u64, &[f64]) = match max_ms - min_ms {
         0 => (100, &[0.5, 0.5]),
         1 => (CRASHES, &[0.4; 3]),
@@ -102,6 +103,7 @@ fn figure_16_case(index: usize) -> FailoverCase {
     };
     FailoverCase {
         name: format!("{min_ms}-{max_ms} ms{half}"),
+        short_name: format!("{min_ms}\u{2013}{max_ms} ms"),
         runs,
         published,
         ..timing.case_with_time_limit(timing.paper_heartbeat_us(), TIME_LIMIT_S)
@@ -111,6 +113,7 @@ fn figure_16_case(index: usize) -> FailoverCase {
 fn wide_area() -> Vec<FailoverCase> {
     let case = |name: &str, crashes: &str, mean_ms: f64, p999_ms: f64| FailoverCase {
         name: name.to_owned(),
+        short_name: name.to_owned(),
         text: format!(
             "servers 5\nuntil 100s\nelection-timeout 300ms..600ms\nheartbeat 100ms\n\
              latency 30ms..40ms\ndisk 1us\n{crashes}"
@@ -142,6 +145,7 @@ fn wide_area() -> Vec<FailoverCase> {
 fn backoff() -> Vec<FailoverCase> {
     let case = |name: &str, option: &str, p95_ms: Option<f64>| FailoverCase {
         name: name.to_owned(),
+        short_name: name.to_owned(),
         text: format!(
             "servers 5\nuntil 100s\nelection-timeout 150ms..155ms\nheartbeat 75ms\n\
              latency 0ms..10ms\ndisk 1us\noption backoff {option}\nlog 1: 1 1 1 term 1\n\
@@ -178,7 +182,8 @@ mod tests {
 
     #[test]
     fn a_result_differs_only_beyond_sampling_error() {
-        // About one election in ten has a split vote here, so p90 jumps between two clusters.
+        // Case 4 has timeouts of 150 to 200 ms. About one election in ten then has a split vote, so
+        // p90 depends on whether the seeds have slightly more or fewer of those.
         let mut case = figure_16_case(4);
         let times_ms = Sample::of(&case.series(Some(&(777_000..778_000))).unwrap().run());
         let agreement = |case: &FailoverCase| {

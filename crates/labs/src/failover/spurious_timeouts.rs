@@ -2,8 +2,9 @@
 //!
 //! Such timeouts are usually too rare to simulate. A follower times out if all heartbeats that
 //! follow one that it received are lost or too late. For example, with heartbeats every 50 ms, a
-//! timeout of 180 ms and 1% loss, three heartbeats must be lost, so each heartbeat starts such a
-//! streak with a probability of one in a million. That is 630 timeouts per follower and year.
+//! timeout of 180 ms and 1% loss, three heartbeats must be lost, so each heartbeat is followed
+//! by a *streak* of three losses with a probability of one in a million. That is 630 timeouts per
+//! follower and year.
 //!
 //! Links keep messages in order, so one slow heartbeat also holds up those that follow it.
 
@@ -90,7 +91,8 @@ impl LeaderLink {
         let (min_latency_us, _) = support_us(self.link.latency);
         let earliest_us = (min_latency_us - self.link.jitter_us as f64).max(0.0);
 
-        // Each step takes its shortest timeout, so the mean is still an upper bound.
+        // The timeout is random, so average over equal slices of its range. Each slice is
+        // represented by its shortest timeout, which keeps the result an upper bound.
         let step_us = (self.max_timeout_us - self.min_timeout_us) / f64::from(TIMEOUT_STEPS);
         let probabilities = (0..TIMEOUT_STEPS).map(|step| {
             let deadline_us = earliest_us + self.min_timeout_us + f64::from(step) * step_us;
@@ -101,16 +103,17 @@ impl LeaderLink {
     }
 
     /// Bounds the probability that the leader has no recent response from a given follower.
-    fn silence_probability(&self, all: &[LeaderLink]) -> f64 {
+    fn silence_probability(&self, links: &[LeaderLink]) -> f64 {
         let Some(window_us) = self.step_down_us else {
             return 0.0;
         };
 
-        // A round trip is late only if one direction takes more than half of the time.
+        // A round trip is late only if one direction takes more than half of the time. That may be
+        // either direction, so the one-way risk is doubled.
         let mut risks = Vec::new();
         for age_us in self.heartbeat_times_us(window_us as f64) {
             let mut worst = Risk::default();
-            for peer in all {
+            for peer in links {
                 let one_way = Risk::of(peer.link, age_us / 2.0);
                 worst.blocks = worst.blocks.max(2.0 * one_way.blocks);
                 worst.misses = worst.misses.max(2.0 * one_way.misses);
@@ -133,9 +136,9 @@ impl LeaderLink {
 /// Bounds on the probabilities that a message fails to meet a deadline.
 #[derive(Default)]
 struct Risk {
-    /// Its latency is too long, so it and all later messages are late.
+    /// The message is too slow, and so also makes the messages behind it late.
     blocks: f64,
-    /// It is lost or late for any reason.
+    /// The message is lost or late for any reason.
     misses: f64,
 }
 
@@ -150,6 +153,8 @@ impl Risk {
 
 /// Bounds the probability that no message meets a deadline, given their risks in sending order.
 fn streak_probability(risks: impl Iterator<Item = Risk>) -> f64 {
+    // Either each message misses the deadline by itself, or the first few do and the next one
+    // blocks the rest.
     let mut blocked = 0.0;
     let mut all_missed = 1.0;
     for risk in risks {
@@ -219,7 +224,8 @@ mod tests {
         // The next heartbeat leaves after 10 ms, and then takes over 90 ms one time in ten.
         let text = "servers 2\nlatency 0ms..100ms\nheartbeat 10ms\nelection-timeout 100ms\n";
         let cluster = Cluster::at_start(raftworks_scenario::Scenario::parse(text).unwrap().into());
-        let per_heartbeat = spurious_timeouts_per_year(&cluster) / (100.0 * SECONDS_PER_YEAR);
+        let heartbeats_per_year = 100.0 * SECONDS_PER_YEAR;
+        let per_heartbeat = spurious_timeouts_per_year(&cluster) / heartbeats_per_year;
         assert!((0.1..0.15).contains(&per_heartbeat), "{per_heartbeat}");
     }
 
@@ -230,6 +236,8 @@ mod tests {
             let scenario = raftworks_scenario::Scenario::parse(&text).unwrap();
             spurious_timeouts_per_year(&Cluster::at_start(scenario.into())).round() as u64
         };
+
+        // A year has 631 million heartbeats, and three in a row are lost one time in a million.
         assert_eq!(per_year("loss 1%"), 631);
         assert_eq!(per_year("link 1 -> 2 corrupt 1%"), 631);
         assert_eq!(per_year("loss 0%"), 0);

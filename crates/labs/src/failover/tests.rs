@@ -10,6 +10,7 @@ use crate::run_of;
 #[track_caller]
 fn assert_reaches(curve: &[(f64, f64)], percent: f64, stated_ms: f64) {
     let (low, high) = (time_at(curve, percent - 1.0), time_at(curve, percent));
+    // The slack allows for the rounding of coordinates (0.5%) and of the stated time (0.5 ms).
     assert!(
         (0.995 * low - 0.5..1.005 * high + 0.5).contains(&stated_ms),
         "p{percent} is stated as {stated_ms} ms, but drawn at {low} to {high} ms"

@@ -124,6 +124,7 @@ impl TimeoutSearch {
     /// Returns the ranges to choose from, which is none if too many heartbeats are lost or late.
     fn candidates(&self) -> Vec<TimeoutRange> {
         let poll_us = self.cluster.settings.options.poll_delay_us;
+        // A vote takes a round trip, and a disk write and a poll delay at each end.
         let vote_us = self.cluster.round_trip_us() + 2 * (self.cluster.disk_us() + poll_us);
 
         let floor_us = vote_us.max(self.base().longest_heartbeat_us());
@@ -138,7 +139,6 @@ impl TimeoutSearch {
         }
     }
 
-    /// Returns ranges that start at `safe_us` or later, and that etcd's flags can express.
     fn etcd_candidates(&self, safe_us: u64) -> Vec<TimeoutRange> {
         let (lowest_min_us, lowest_max_us) = self.lower_bounds();
         let min_us = safe_us.max(lowest_min_us).max(lowest_max_us.div_ceil(2));
@@ -147,7 +147,8 @@ impl TimeoutSearch {
         let heartbeat_ms = heartbeat_us / 1_000;
         let ticks = min_us.div_ceil(heartbeat_us).max(MIN_HEARTBEATS);
 
-        // The width equals the minimum, so only a longer timeout reduces split votes.
+        // etcd's range runs from the timeout to twice the timeout, so the way to widen it, and to
+        // reduce split votes, is a longer timeout.
         [ticks, ticks * 3 / 2, ticks * 2, ticks * 4]
             .into_iter()
             .filter_map(|ticks| EtcdTimers::new(heartbeat_ms, ticks * heartbeat_ms))
@@ -155,7 +156,6 @@ impl TimeoutSearch {
             .collect()
     }
 
-    /// Returns a range for each of [`RANGE_WIDTHS`], starting at `safe_us` or later.
     fn rounded_candidates(&self, safe_us: u64, vote_us: u64) -> Vec<TimeoutRange> {
         let (lowest_min_us, lowest_max_us) = self.lower_bounds();
         let min_us = round_up_us(safe_us).max(lowest_min_us);
@@ -169,7 +169,8 @@ impl TimeoutSearch {
         ranges
     }
 
-    /// Finds the shortest whole number of milliseconds above `floor_us` that is safe as a timeout.
+    /// Finds the shortest timeout above `floor_us`, in whole milliseconds, that stays within
+    /// [`MAX_SPURIOUS_PER_YEAR`]. Returns `None` if there is none up to [`MAX_MIN_TIMEOUT_MS`].
     fn shortest_safe_timeout_us(&self, floor_us: u64) -> Option<u64> {
         let mut lossy = self.base();
         lossy.change_links(|link| link.loss_ppm = link.loss_ppm.max(MIN_LOSS_PPM));
@@ -243,37 +244,29 @@ impl TimeoutSearch {
 
     /// Performs the search. It fails only if `run` does.
     pub fn report(&self, run: RunTrials) -> Result<TimeoutReport, String> {
-        let mut report = TimeoutReport {
-            advice: TimeoutAdvice::NoQuorumAfterCrash,
-            best: None,
-            current: None,
-        };
         if !self.cluster.has_quorum_without_leader() {
-            return Ok(report);
+            return Ok(TimeoutReport {
+                advice: TimeoutAdvice::NoQuorumAfterCrash,
+                best: None,
+                current: None,
+            });
         }
 
-        if self.has_current {
-            report.current = Some(self.assess(self.cluster.clone(), run)?);
-        }
+        let current = if self.has_current {
+            Some(self.assess(self.cluster.clone(), run)?)
+        } else {
+            None
+        };
+        let fastest = match self.fastest(&self.candidates(), run)? {
+            Some(cluster) => Some(self.assess(cluster, run)?),
+            None => None,
+        };
 
-        report.advice = TimeoutAdvice::Unreliable;
-        if let Some(fastest) = self.fastest(&self.candidates(), run)? {
-            let best = self.assess(fastest, run)?;
-            if !best.fails_over() {
-                report.advice = TimeoutAdvice::NoFailover;
-            } else if best.is_stable() {
-                report.advice = compare(&best, report.current.as_ref());
-                report.best = Some(best);
-            }
-        }
-
-        // Without a usable candidate, a current range that works is still worth keeping.
-        let is_fine =
-            |assessment: &TimeoutAssessment| assessment.is_stable() && assessment.fails_over();
-        if report.best.is_none() && report.current.as_ref().is_some_and(is_fine) {
-            report.advice = TimeoutAdvice::Keep;
-        }
-        Ok(report)
+        Ok(TimeoutReport {
+            advice: advise(fastest.as_ref(), current.as_ref()),
+            best: fastest.filter(TimeoutAssessment::is_usable),
+            current,
+        })
     }
 }
 
@@ -282,6 +275,23 @@ fn round_up_us(us: u64) -> u64 {
     let power = 10_u64.pow(us.max(1).ilog10());
     let step = if us < 2 * power { power / 5 } else { power / 2 };
     us.next_multiple_of(step.max(1_000))
+}
+
+fn advise(
+    fastest: Option<&TimeoutAssessment>,
+    current: Option<&TimeoutAssessment>,
+) -> TimeoutAdvice {
+    if let Some(fastest) = fastest
+        && fastest.is_usable()
+    {
+        compare(fastest, current)
+    } else if current.is_some_and(TimeoutAssessment::is_usable) {
+        TimeoutAdvice::Keep
+    } else if fastest.is_some_and(|fastest| !fastest.fails_over()) {
+        TimeoutAdvice::NoFailover
+    } else {
+        TimeoutAdvice::Unreliable
+    }
 }
 
 /// Chooses between a usable candidate and the current range.
@@ -391,6 +401,10 @@ impl TimeoutAssessment {
         (self.spurious_per_year / unit).ceil() * unit
     }
 
+    fn is_usable(&self) -> bool {
+        self.is_stable() && self.fails_over()
+    }
+
     fn is_stable(&self) -> bool {
         self.spurious_per_year <= MAX_SPURIOUS_PER_YEAR
     }
@@ -424,6 +438,7 @@ mod tests {
 
         let best = report("latency 10ms..20ms\nloss 1%").best.unwrap();
         let (min_us, max_us) = best.cluster.election_timeout();
+        // From 200 ms to 1 s, timeouts are rounded to multiples of 50 ms.
         assert_eq!((min_us % 50_000, max_us % 50_000), (0, 0));
     }
 

@@ -60,7 +60,8 @@ impl Inputs {
         })
     }
 
-    /// Returns the text of a field.
+    /// Returns the text of a field as it was typed. The inputs hold all fields of their form, so a
+    /// key can be missing only if the form has no such field, which then reads as empty.
     pub fn get(&self, key: &str) -> &str {
         self.0
             .iter()
@@ -80,7 +81,7 @@ impl Inputs {
         inputs
     }
 
-    /// Parses the text of a field.
+    /// Trims and parses the text of a field, and attributes an error to that field.
     pub(crate) fn parse<T>(
         &self,
         key: &'static str,

@@ -57,8 +57,14 @@ pub struct Field {
     /// The value and the label of each item of a menu. A text box has none.
     pub choices: Vec<(&'static str, &'static str)>,
     default: &'static str,
-    /// The menu and its item to which the field belongs, unless it always applies.
-    condition: Option<(&'static str, &'static str)>,
+    /// The item that must be selected for the field to apply, or `None` if it always applies.
+    condition: Option<MenuItem>,
+}
+
+#[derive(Clone, Copy)]
+struct MenuItem {
+    menu_key: &'static str,
+    value: &'static str,
 }
 
 /// Named values for some fields.
@@ -94,15 +100,15 @@ impl Field {
     }
 
     /// Restricts the field to one item of a menu.
-    pub(crate) fn only_for(mut self, menu: &'static str, item: &'static str) -> Field {
-        self.condition = Some((menu, item));
+    pub(crate) fn only_for(mut self, menu_key: &'static str, value: &'static str) -> Field {
+        self.condition = Some(MenuItem { menu_key, value });
         self
     }
 
     /// Returns whether the field has an effect, given the menus' values.
     pub fn applies(&self, inputs: &Inputs) -> bool {
         self.condition
-            .is_none_or(|(menu, item)| inputs.get(menu) == item)
+            .is_none_or(|item| inputs.get(item.menu_key) == item.value)
     }
 }
 

@@ -56,7 +56,6 @@ pub fn voters(text: &str) -> Result<Vec<ServerId>, String> {
     Ok(ids)
 }
 
-/// Parses a whole number.
 pub(crate) fn number(text: &str, range: RangeInclusive<u64>) -> Result<u64, String> {
     match text.parse() {
         Ok(number) if range.contains(&number) => Ok(number),

@@ -91,6 +91,7 @@ pub fn restore_from_url(fragment: &str) -> Result<UiChange, LinkError> {
     Ok(match tab {
         CrdtParameters::TAB => CrdtParameters::from_query(&query)?.into_change(),
         AttackCase::TAB => AttackCase::from_query(&query)?.into_change(),
+        // The link names no lab, so there are no inputs to restore.
         _ => UiChange::SetPendingLabQuery(None),
     })
 }

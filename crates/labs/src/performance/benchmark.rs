@@ -82,6 +82,7 @@ impl Benchmark {
             failures.push(NoMeasurement::find(&variant.scenario, self.metric, trials));
         }
 
+        // Costs are halved only for a single variant, and compared only if it measured something.
         let speedups = match failures[..] {
             [None] => self.speedups(&samples[0], halved),
             _ => Vec::new(),
@@ -117,6 +118,7 @@ impl Benchmark {
             }
         }
 
+        // The greatest gain comes first: the lowest latency, or the highest throughput.
         speedups.sort_by(|a, b| a.after.total_cmp(&b.after));
         if self.metric == Metric::Throughput {
             speedups.reverse();

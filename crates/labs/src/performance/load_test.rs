@@ -1,4 +1,6 @@
 //! Measures latency at a fixed series of request rates, which shows where a cluster saturates.
+//!
+//! The *knee* is the load beyond which latency rises sharply, or throughput stops following it.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -22,7 +24,7 @@ const SATURATION_FACTOR: f64 = 3.0;
 const MIN_SUCCESS_SHARE: f64 = 0.9;
 /// The number of requests that the client may have in flight.
 pub(super) const MAX_OUTSTANDING: u32 = 1_000;
-/// The number of runs up to which seeds are added to a low rate.
+/// The limit on the runs that a low rate gets in order to collect enough requests.
 const MAX_RUNS: u64 = 100;
 
 /// The experiment that measures latency against load.
@@ -99,7 +101,8 @@ impl LoadTest {
 
         let mut levels = Vec::new();
         for (rate, trials) in RATES.into_iter().zip(results) {
-            // The result would describe the client and not the cluster.
+            // If the client cannot offer this rate, the result would describe the client and not
+            // the cluster. The lowest rate is kept anyway, so that the report has a level.
             if exceeds_client_limit(rate, unloaded_ms) && !levels.is_empty() {
                 break;
             }

@@ -12,7 +12,6 @@ use super::load_test::{
 use crate::experiment::charts::{AxisUnit, SweepPoint, sweep_chart};
 use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
-use crate::experiment::no_measurement::NoMeasurement;
 use crate::experiment::statistics::Sample;
 use crate::experiment::variant::ScenarioVariant;
 use crate::experiment::{Series, Trial};
@@ -49,9 +48,12 @@ struct PerformanceQuestion {
 
 /// The experiment behind the chart.
 enum Curve {
+    /// Latency against the request rate.
     Load(LoadTest),
+    /// Latency against one setting, at the user's request rate.
     Sweep {
         label: &'static str,
+        /// Each value as the user typed it, with its trials.
         values: Vec<(String, Series)>,
     },
 }
@@ -191,11 +193,35 @@ fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<C
 }
 
 impl PerformanceQuestion {
+    /// Returns the headline for the user's load, and a sentence on each cost that was halved.
+    fn describe_baseline(&self, results: &[Vec<Trial>]) -> (String, Vec<String>) {
+        let report = self.baseline.report(results);
+        if let Some(failure) = report.failures[0] {
+            return (failure.describe(), Vec::new());
+        }
+
+        // A backlog grows for as long as the run lasts, so its latency cannot rank the costs.
+        let median_ms = report.samples[0].quantile(0.5);
+        if let Some(overload) = self.overload(throughput(&results[0]), median_ms) {
+            return (overload, Vec::new());
+        }
+
+        let median = AxisUnit::Milliseconds.format(median_ms);
+        let headline = t!("performance-median", rate = self.rate, median);
+        let speedups = report
+            .speedups
+            .iter()
+            .map(|speedup| speedup.describe(Metric::Latency))
+            .collect();
+        (headline, speedups)
+    }
+
     /// Says why the user's load was not served, if it was not.
     fn overload(&self, completed: f64, median_ms: f64) -> Option<String> {
         let rate = self.rate;
 
-        // Entries are applied one at a time. A short run would hide a slight excess.
+        // Entries are applied one at a time, which limits the rate. The limit is calculated, because
+        // a short run would not reveal a load that is slightly above it.
         let options = &self.baseline.variants[0].scenario.cluster.options;
         let capacity = 1e6 / options.apply_latency.apply_us as f64;
 
@@ -237,33 +263,20 @@ impl Question for PerformanceQuestion {
 
     fn answer(&self, results: &[Vec<Trial>]) -> Answer {
         let (baseline, curve) = results.split_at(self.baseline.series().len());
-        let mut answer = match &self.curve {
+        let charted = match &self.curve {
             Curve::Load(test) => load_answer(test, curve),
             Curve::Sweep { label, values } => sweep_answer(label, values, curve),
         };
-        answer.method = t!("performance-method");
 
-        let report = self.baseline.report(baseline);
-        let median_ms = report.samples[0].quantile(0.5);
-        let failure = report.failures[0].map(NoMeasurement::describe);
-
-        // A backlog grows for as long as the run lasts, so its latency cannot rank the costs.
-        if let Some(problem) =
-            failure.or_else(|| self.overload(throughput(&baseline[0]), median_ms))
-        {
-            answer.headline = problem;
-            return answer;
+        let (headline, mut details) = self.describe_baseline(baseline);
+        details.extend(charted.details);
+        Answer {
+            headline,
+            details,
+            chart: charted.chart,
+            tables: charted.tables,
+            method: t!("performance-method"),
         }
-
-        let median = AxisUnit::Milliseconds.format(median_ms);
-        answer.headline = t!("performance-median", rate = self.rate, median);
-
-        let speedups = report
-            .speedups
-            .iter()
-            .map(|speedup| speedup.describe(Metric::Latency));
-        answer.details.splice(0..0, speedups);
-        answer
     }
 
     fn scenario(&self) -> Option<Scenario> {
@@ -274,6 +287,7 @@ impl Question for PerformanceQuestion {
 fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
     let report = test.report(results);
     if report.failure.is_some() {
+        // No request succeeded even at the lowest rate, so the chart and the table are left out.
         return Answer::default();
     }
 

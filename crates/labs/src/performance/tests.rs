@@ -124,6 +124,8 @@ fn an_experiment_that_measures_nothing_says_why() {
 #[test]
 fn the_knee_lies_where_the_state_machine_is_always_busy() {
     let answer = form().answer("");
+
+    // Applying an entry takes 700 µs, so the knee lies between these two rates and table rows.
     let quoted = [(1_000, 6), (2_000, 7)].map(|(rate, index)| {
         let row = &answer.tables[0].rows[index];
         format!(
@@ -199,6 +201,7 @@ fn low_latency_does_not_hide_shed_requests() {
         scenario: Scenario::default().into(),
         seeds: 0..1,
     };
+    // The first three rates are 10, 20 and 50 requests per second.
     let report = test.report(&[10, 20, 20].map(completing));
     assert_eq!(report.last_below_knee().unwrap().rate, 20);
     assert_eq!(test.report(&[completing(5)]).last_below_knee(), None);

@@ -1,9 +1,14 @@
 //! Formats an availability, which is a fraction from 0 to 1.
 
+use std::ops::RangeInclusive;
+
 use raftworks_view::i18n::decimal;
 
 use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::t;
+
+/// The fewest and the most decimal places in a percentage.
+const DECIMALS: RangeInclusive<i32> = 4..=10;
 
 const MINUTE_S: f64 = 60.0;
 const HOUR_S: f64 = 60.0 * MINUTE_S;
@@ -13,7 +18,8 @@ const TWO_DAYS_S: f64 = 2.0 * DAY_S;
 /// Formats an availability as a percentage, with enough digits to tell it from 100%.
 pub fn format_availability(availability: f64) -> String {
     let percent = availability * 100.0;
-    match (4..=10).find(|digits| 100.0 - percent >= 0.1_f64.powi(*digits)) {
+    let mut decimals = DECIMALS;
+    match decimals.find(|digits| 100.0 - percent >= 0.1_f64.powi(*digits)) {
         Some(digits) => format!("{percent:.*}%", digits as usize),
         None => ">99.9999999999%".to_owned(),
     }

@@ -118,7 +118,7 @@ pub fn plan(
     let tolerance = quorums.remaining_fault_tolerance(&failures.down);
     let mut planner = Planner {
         members: settings_of(from),
-        fault_tolerance: tolerance.ok_or(PlanError::Unavailable)?,
+        initial_tolerance: tolerance.ok_or(PlanError::Unavailable)?,
         failures,
         steps: Vec::new(),
     };
@@ -170,44 +170,55 @@ fn settings_of(members: &Members) -> MemberSettings {
     }
 }
 
-/// A plan under construction, with the membership after its last step.
 struct Planner<'a> {
+    /// The membership after the last of `steps`.
     members: MemberSettings,
-    fault_tolerance: usize,
+    /// The fault tolerance before the first step.
+    initial_tolerance: usize,
     failures: &'a Failures,
     steps: Vec<MembershipStep>,
 }
 
 impl Planner<'_> {
-    /// Appends a step that results in configuration `next`.
-    fn push_step(
+    /// Describes a step that results in configuration `next`, without a warning.
+    fn analyze(
+        &self,
+        change: Option<MemberChange>,
+        next: &Configuration,
+    ) -> Result<MembershipStep, PlanError> {
+        let quorums = QuorumSystem::of(next)?;
+        let tolerance = quorums.remaining_fault_tolerance(&self.failures.down);
+        Ok(MembershipStep {
+            change,
+            is_joint: next.is_joint(),
+            voters: quorums.voters().len(),
+            fault_tolerance: tolerance.ok_or(PlanError::LosesQuorum)?,
+            availability: quorums.availability(self.failures),
+            warning: None,
+        })
+    }
+
+    fn push_voter_step(
         &mut self,
         change: Option<MemberChange>,
         next: &Configuration,
     ) -> Result<(), PlanError> {
-        let quorums = QuorumSystem::of(next)?;
-        let tolerance = quorums.remaining_fault_tolerance(&self.failures.down);
-        let fault_tolerance = tolerance.ok_or(PlanError::LosesQuorum)?;
-        let before = std::mem::replace(&mut self.fault_tolerance, fault_tolerance);
+        let step = self.analyze(change, next)?;
+        let before = self
+            .steps
+            .last()
+            .map_or(self.initial_tolerance, |last| last.fault_tolerance);
 
-        let voters = quorums.voters().len();
-        let is_even = voters.is_multiple_of(2) && !next.is_joint();
-        let warning = if fault_tolerance < before {
+        let is_even = step.voters.is_multiple_of(2) && !step.is_joint;
+        let warning = if step.fault_tolerance < before {
             Some(StepWarning::Fewer)
-        } else if is_even && fault_tolerance == before {
+        } else if is_even && step.fault_tolerance == before {
             Some(StepWarning::Even)
         } else {
             None
         };
 
-        self.steps.push(MembershipStep {
-            change,
-            is_joint: next.is_joint(),
-            voters,
-            fault_tolerance,
-            availability: quorums.availability(self.failures),
-            warning,
-        });
+        self.steps.push(MembershipStep { warning, ..step });
         Ok(())
     }
 
@@ -231,12 +242,10 @@ impl Planner<'_> {
                 stay: false,
             },
         };
-        self.push_step(Some(change), &self.members.build()?.into())?;
 
         // The step leaves the voters as they were, so it deserves no warning of its own.
-        if let Some(step) = self.steps.last_mut() {
-            step.warning = None;
-        }
+        let step = self.analyze(Some(change), &self.members.build()?.into())?;
+        self.steps.push(step);
         Ok(())
     }
 
@@ -270,7 +279,7 @@ impl Planner<'_> {
 
         match before.disjoint_from(&next) {
             Some(pair) => Err(ConfigurationError::Disjoint(pair).into()),
-            None => self.push_step(Some(change), &next.into()),
+            None => self.push_voter_step(Some(change), &next.into()),
         }
     }
 
@@ -289,8 +298,8 @@ impl Planner<'_> {
             stay: false,
         };
         let joint = Configuration::joint(before, next.clone(), Leave::Automatic);
-        self.push_step(Some(change), &joint)?;
-        self.push_step(None, &next.into())
+        self.push_voter_step(Some(change), &joint)?;
+        self.push_voter_step(None, &next.into())
     }
 }
 

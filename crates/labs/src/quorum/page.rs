@@ -95,7 +95,6 @@ fn ask(inputs: &Inputs) -> Asked {
     }))
 }
 
-/// Returns the membership and the quorums of `voters`, with majority quorums.
 fn majorities(voters: Vec<ServerId>) -> Result<(Members, QuorumSystem), String> {
     let members = Members::new(voters).map_err(|error| error.to_string())?;
     let quorums = QuorumSystem::of(&members.clone().into()).map_err(|error| error.to_string())?;
@@ -128,34 +127,34 @@ impl Question for ToleranceQuestion {
     }
 
     fn answer(&self, _: &[Vec<Trial>]) -> Answer {
-        let mut answer = Answer {
-            headline: self.headline(),
-            method: t!("quorum-method"),
-            ..Answer::default()
-        };
-
         let needed = self.members.quorums().election;
         let voters = self.members.voters().len();
-        answer.details.push(t!("quorum-size", needed, voters));
+        let mut details = vec![t!("quorum-size", needed, voters)];
 
         let tolerance = self.quorums.remaining_fault_tolerance(&self.failures.down);
         if tolerance.is_some() {
             let availability = self.quorums.availability(&self.failures);
             let percent = format_availability(availability);
-            answer.details.push(t!(
-                "quorum-availability",
-                percent,
-                downtime = format_downtime(availability)
-            ));
+            let downtime = format_downtime(availability);
+            details.push(t!("quorum-availability", percent, downtime));
         }
 
+        let mut tables = Vec::new();
         match self.plan() {
-            Ok(steps) => answer.tables.push(plan_table(&steps)),
-            Err(reason) => answer.details.push(t!("quorum-no-plan", reason)),
+            Ok(steps) => tables.push(plan_table(&steps)),
+            Err(reason) => details.push(t!("quorum-no-plan", reason)),
         }
-        answer.tables.extend([self.site_table(), self.size_table()]);
-        answer.tables.retain(|table| !table.rows.is_empty());
-        answer
+        tables.extend([self.site_table(), self.size_table()]);
+        // The user may have entered no membership change, or no sites.
+        tables.retain(|table| !table.rows.is_empty());
+
+        Answer {
+            headline: self.headline(),
+            details,
+            chart: None,
+            tables,
+            method: t!("quorum-method"),
+        }
     }
 
     fn scenario(&self) -> Option<Scenario> {
@@ -177,6 +176,8 @@ impl Question for ToleranceQuestion {
             lines.push(format!("at 1ms campaign {leader}"));
         }
 
+        // Without a plan, the scenario shows the cluster as it is. Only joint consensus has steps
+        // without a change, and this page does not use it.
         for (index, step) in self.plan().unwrap_or_default().into_iter().enumerate() {
             let at_ms = (index + 1) * STEP_INTERVAL_MS;
             lines.push(format!("at {at_ms}ms {}", step.change?));
@@ -269,6 +270,7 @@ impl ToleranceQuestion {
         let failures = Failures::independent(self.failures.server_downtime);
         let mut rows = Vec::new();
         for size in COMPARED_SIZES {
+            // This cannot fail: each size is at least 1, and small enough to analyze.
             if let Ok((_, quorums)) = majorities((1..=size).map(ServerId).collect()) {
                 let downtime = format_downtime(quorums.availability(&failures));
                 rows.push(vec![

@@ -52,7 +52,8 @@ fn the_larger_of_two_sites_is_a_single_point_of_failure() {
 
     // The first site must be up, with both of its servers, or with one of them and the third.
     let percent = 100.0 * 0.999 * (0.99 * 0.99 + 2.0 * 0.99 * 0.01 * 0.999 * 0.99);
-    let hours = (1.0 - percent / 100.0) * 8_766.0;
+    let hours_per_year = 8_766.0;
+    let hours = (1.0 - percent / 100.0) * hours_per_year;
     let availability =
         format!("Availability is {percent:.4}%, which is {hours:.1} h of downtime per year.");
     assert_eq!(answer.details, ["A quorum is 2 of 3.", &availability]);

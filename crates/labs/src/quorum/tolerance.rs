@@ -118,7 +118,8 @@ impl QuorumSystem {
         let subsets = (0..=up).filter(|set| set & !up == 0);
         let too_few = subsets.filter(|set| self.quorums.binary_search(set).is_err());
 
-        // The largest set that is no quorum takes the fewest failures to reach.
+        // The fewest failures that stop the cluster are those that leave the largest set which is
+        // not a quorum. If that takes no failure at all, the quorum is already lost.
         let fatal_failures = up.count_ones() - too_few.map(VoterMask::count_ones).max()?;
         (fatal_failures as usize).checked_sub(1)
     }
@@ -129,8 +130,9 @@ impl QuorumSystem {
         let mut probabilities = vec![0.0; 1 << self.voters.len()];
         probabilities[self.all_except(&failures.down)] = 1.0;
 
-        // Each cause of failure moves a share of every set's probability to the set of its survivors.
-        // That is a subset, so going upward never moves the same share twice.
+        // Each server and each site fails independently. Its failure turns a set into the subset
+        // that survives, so it moves the share `downtime` of the set's probability to that subset.
+        // A subset's bitmask is never higher, so the ascending loop moves no share twice.
         let servers = self
             .voters
             .iter()
@@ -176,6 +178,8 @@ mod tests {
     /// Compares with published values for k-out-of-n systems (Barlow and Proschan).
     #[test]
     fn availability_is_exact() {
+        // The number of servers, and the availability in percent if each is down 1%, 4% or 8% of
+        // the time.
         let table = [
             (3, [99.9702, 99.5328, 98.1824]),
             (4, [99.940_797, 99.090_432, 96.557_312]),

@@ -109,6 +109,7 @@ impl Threat {
 
     /// Returns the source text of the attack's scenario, which has no message protection.
     pub fn text(self) -> &'static str {
+        // Each attack has a built-in scenario, which the test of the table runs.
         raftworks_builtin_scenarios::ATTACKS
             .get(self.name())
             .unwrap_or_default()

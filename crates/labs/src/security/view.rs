@@ -71,30 +71,46 @@ fn describe_result(result: &AttackResult) -> String {
 }
 
 fn reason(AttackCase { threat, protection }: AttackCase) -> &'static str {
-    let Some(defense) = threat.defense() else {
-        return match threat {
-            Threat::CutLinks => t!("security-not-preventable"),
-            Threat::DelayHeartbeats => t!("security-only-late"),
-            Threat::Sybil => t!("security-not-authorized"),
-            Threat::RateLimitedFlood => t!("security-too-many"),
-            Threat::Silent => t!("security-tolerated"),
-            _ => t!("security-valid-keys"),
-        };
-    };
-
-    if protection >= defense {
-        return match defense {
-            Protection::Encryption => t!("security-hidden"),
-            Protection::AntiReplay => t!("security-repeated"),
-            _ if threat == Threat::StaleKeys => t!("security-keys-rotated"),
-            _ => t!("security-forged"),
-        };
+    match threat.defense() {
+        None => why_no_protection_helps(threat),
+        Some(defense) if protection >= defense => why_stopped(threat, defense),
+        Some(defense) => why_not_stopped(threat, defense, protection),
     }
+}
 
-    match defense {
-        Protection::Encryption => t!("security-plaintext"),
-        _ if threat == Threat::Reflect => t!("security-tolerated"),
-        _ if protection == Protection::Off => t!("security-unauthenticated"),
-        _ => t!("security-genuine"),
+fn why_no_protection_helps(threat: Threat) -> &'static str {
+    match threat {
+        Threat::CutLinks => t!("security-not-preventable"),
+        Threat::DelayHeartbeats => t!("security-only-late"),
+        Threat::Sybil => t!("security-not-authorized"),
+        Threat::RateLimitedFlood => t!("security-too-many"),
+        Threat::Silent => t!("security-tolerated"),
+        // The remaining attacks without a defense come from insiders.
+        _ => t!("security-valid-keys"),
+    }
+}
+
+fn why_stopped(threat: Threat, defense: Protection) -> &'static str {
+    if defense == Protection::Encryption {
+        t!("security-hidden")
+    } else if defense == Protection::AntiReplay {
+        t!("security-repeated")
+    } else if threat == Threat::StaleKeys {
+        t!("security-keys-rotated")
+    } else {
+        t!("security-forged")
+    }
+}
+
+fn why_not_stopped(threat: Threat, defense: Protection, protection: Protection) -> &'static str {
+    if defense == Protection::Encryption {
+        t!("security-plaintext")
+    } else if threat == Threat::Reflect {
+        t!("security-tolerated")
+    } else if protection == Protection::Off {
+        t!("security-unauthenticated")
+    } else {
+        // Messages have a MAC, but stopping this attack takes replay protection.
+        t!("security-genuine")
     }
 }

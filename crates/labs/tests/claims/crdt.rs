@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_check::OperationRecord;
 use raftworks_check::history::OperationStatus;
+use raftworks_check::{LinearizabilityResult, OperationRecord};
 use raftworks_labs::crdt::comparison::{APPS, CrdtComparison, ExampleApp, RequestRecord, compare};
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::{CommandKind, Invocation, Time};
@@ -117,7 +117,11 @@ fn check_results(
         report.invariant_holds && report.conflicts.is_empty(),
         "{case}"
     );
-    assert_ne!(report.is_linearizable, Some(false), "{case}");
+    assert_ne!(
+        report.linearizability,
+        LinearizabilityResult::NotLinearizable,
+        "{case}"
+    );
 
     let latency_us =
         |record: &&OperationRecord| Some(completed_at(record)?.0 - record.invoked.time.0);

@@ -86,6 +86,7 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
+    /// Adds a cause, unless `event` is listed already.
     fn add(&mut self, event: u64, effect: u64, link: CausalLink) {
         assert!(event < effect, "a cause precedes its effect");
         if self.causes.iter().all(|known| known.event != event) {
@@ -186,7 +187,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Returns the last event before `end` that reset the election timer of `server`.
+    /// Returns the last event before `end` that reset the election timer of `server`, which may be
+    /// its restart. Gives up after [`MAX_REPLAYS`] replays.
     fn timer_reset(&self, end: u64, server: ServerId) -> Option<u64> {
         let start = self.last_start(end, server);
         let candidates = self
@@ -238,8 +240,9 @@ impl<'a> Search<'a> {
         start
     }
 
-    /// If a leader's message reset a timer in `reset`, returns the change with which that leader
-    /// stopped leading, unless it came after `timeout`.
+    /// Returns the role change with which the sender of the `AppendEntries` in event `reset`
+    /// stopped leading. It must be the sender's first change after sending, and precede event
+    /// `timeout`.
     fn leader_stop(&self, reset: u64, timeout: u64) -> Option<&'a RoleChange> {
         let summary = self.summary(reset)?;
         if summary.message() != Some(MessageKind::AppendEntries) {
@@ -381,6 +384,7 @@ impl<'a> Search<'a> {
     }
 }
 
+/// Returns the number by which the event index refers to `server`. See [`EventSummary::lane`].
 fn lane_of(server: ServerId) -> usize {
     server.0 as usize - 1
 }

@@ -36,7 +36,7 @@ const MIN_LAG_ENTRIES: u64 = 10;
 /// A fact that an operator should know before performing an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HealthNote {
-    /// Such a quorum of working, connected voters exists now, and none is left after the action.
+    /// The working, connected voters form a quorum of this kind now, but not after the action.
     LeavesNo(QuorumKind),
     /// A commit quorum is [available](crate::leadership::is_available) to this leader now, and none
     /// is after the action. The voters that no longer hear from it are too few to elect another.
@@ -90,7 +90,6 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
     check_quorums(&before, &after).or_else(|| check_lag(actions, &before, &after))
 }
 
-/// Checks whether the cluster, or else its leader, loses a quorum.
 fn check_quorums(before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> {
     for contribution in [Contribution::Store, Contribution::Vote] {
         if before.has_quorum(contribution) && !after.has_quorum(contribution) {
@@ -108,7 +107,6 @@ fn check_quorums(before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> 
     None
 }
 
-/// Checks whether `actions` rely on a server that lags behind.
 fn check_lag(actions: &[Action], before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> {
     let world = before.world;
     let server = match actions {
@@ -129,8 +127,8 @@ fn check_lag(actions: &[Action], before: &Voters<'_>, after: &Voters<'_>) -> Opt
     Some(HealthNote::Behind { server, entries })
 }
 
-/// Skips a disk repair that only makes way for another fault of the same disk. A repair cannot be
-/// counted, so it would otherwise prevent any note.
+/// Skips a disk repair that only makes way for another fault of the same disk.
+/// [`Voters::subtract`] gives up on a repair, which would prevent any note.
 fn without_disk_reset(actions: &[Action]) -> &[Action] {
     match actions {
         [
@@ -147,12 +145,10 @@ fn without_disk_reset(actions: &[Action]) -> &[Action] {
 /// Returns the slowest voter that a commit quorum needs after an action.
 fn slowest_needed_voter(before: &Voters<'_>, after: &Voters<'_>) -> Option<ServerId> {
     // If the quorum depends on a lagging voter already, the action is not the reason.
-    let (lag_before, _) = before.lag_of_quorum()?;
-    if lag_before >= MIN_LAG_ENTRIES {
+    if before.lag_of_quorum()?.entries >= MIN_LAG_ENTRIES {
         return None;
     }
-    let (_, slowest) = after.lag_of_quorum()?;
-    Some(slowest)
+    Some(after.lag_of_quorum()?.server)
 }
 
 /// Checks a forced reconfiguration to `members`, which continues from the log of `server`.
@@ -208,22 +204,30 @@ fn entries_behind(world: &ScenarioWorld, id: ServerId) -> u64 {
 #[derive(Clone)]
 struct Voters<'a> {
     world: &'a ScenarioWorld,
-    /// There are several while a membership change is uncommitted, because any of them can prevail.
+    /// The configurations that may take effect. There are several while a membership change is
+    /// uncommitted, because any of them can prevail.
     configurations: Vec<Configuration>,
     /// The leader that an action asks for a membership change, and its next configuration.
     change: Option<(ServerId, Configuration)>,
+    /// The servers that are counted as neither voting nor storing entries.
     stopped: Vec<ServerId>,
     full_disks: Vec<ServerId>,
     /// The links that the actions cut or restore. The last entry for a link counts.
     links: Vec<LinkState>,
 }
 
-/// The state of a directed link after an action.
 #[derive(Clone, Copy)]
 struct LinkState {
     from: ServerId,
     to: ServerId,
     delivers: bool,
+}
+
+/// The number of committed entries that a server lacks. The field order sorts by that number.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Lag {
+    entries: u64,
+    server: ServerId,
 }
 
 impl<'a> Voters<'a> {
@@ -235,6 +239,7 @@ impl<'a> Voters<'a> {
             }
         }
 
+        // A configuration that a committed one has replaced still counts if a leader uses it.
         let mut configurations = Vec::new();
         for host in world.hosts() {
             let configuration = host.node().configuration();
@@ -256,8 +261,11 @@ impl<'a> Voters<'a> {
         }
     }
 
-    /// Subtracts what `action` takes away. Returns `None` if that cannot be counted.
+    /// Subtracts the servers and links that `action` disables, or adopts its membership change.
+    /// Returns `None` if the action is not possible, or has an effect that this model lacks.
     fn subtract(&mut self, action: &Action) -> Option<()> {
+        // The first group holds the action's targets, or the senders of a link. The second holds
+        // the receivers of a link, or the server that is asked for a membership change.
         let groups = self.world.resolve_action(action).ok()?;
         let first = groups.first()?;
         match action {
@@ -289,6 +297,7 @@ impl<'a> Voters<'a> {
                 self.change = Some((leader.id(), next.clone()));
                 self.configurations = vec![next];
             }
+            // A transfer disables nothing. Only the lag of its target matters.
             Action::Transfer { .. } => {}
             _ => return None,
         }
@@ -410,9 +419,9 @@ impl<'a> Voters<'a> {
             })
     }
 
-    /// Returns the lag in entries and the ID of the last voter in the most up-to-date commit
-    /// quorum.
-    fn lag_of_quorum(&self) -> Option<(u64, ServerId)> {
+    /// Returns the lag of the voter that is furthest behind in the most up-to-date commit quorum,
+    /// or `None` if there is no commit quorum.
+    fn lag_of_quorum(&self) -> Option<Lag> {
         if !self.has_quorum(Contribution::Store) {
             return None;
         }
@@ -421,15 +430,18 @@ impl<'a> Voters<'a> {
             .world
             .hosts()
             .iter()
-            .map(|host| (entries_behind(self.world, host.id()), host.id()))
+            .map(|host| Lag {
+                entries: entries_behind(self.world, host.id()),
+                server: host.id(),
+            })
             .collect();
 
         // Subtract the servers that are furthest behind, until one is needed.
         let mut remaining = self.clone();
-        while let Some((lag, id)) = lags.pop() {
-            remaining.stopped.push(id);
+        while let Some(lag) = lags.pop() {
+            remaining.stopped.push(lag.server);
             if !remaining.has_quorum(Contribution::Store) {
-                return Some((lag, id));
+                return Some(lag);
             }
         }
         None

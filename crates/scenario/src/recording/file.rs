@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 
 use raftworks_sim::external::{
-    Capabilities, Change, Input, LogChange, Membership, MessageInfo, NodeErrorKind, NodeRole,
-    Opaque, Output, Progress, Status, Tape, TapeStep,
+    Capabilities, Change, Input, LogChange, Membership, MessageInfo, NodeError, NodeErrorKind,
+    NodeRole, Opaque, Output, Progress, Status, Tape, TapeStep,
 };
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -26,25 +26,37 @@ const MAX_APPLIED_INDEX: u64 = 500_000;
 /// The maximum number of entries and records that restarts and snapshots may process again.
 const MAX_REPROCESSED: u64 = 50_000_000;
 
+/// The number of disk records that count as one entry toward [`MAX_REPROCESSED`].
+const RECORDS_PER_ENTRY: u64 = 10;
+
+/// The most entries that one snapshot counts toward [`MAX_REPROCESSED`]. The simulator rejects a
+/// far higher index, and a recording of that error must remain playable.
+const MAX_SNAPSHOT_COST: u64 = MAX_REPROCESSED / 10;
+
 /// The part of a file that is the same in every version of the format.
 #[derive(Deserialize)]
 pub(super) struct Header {
     pub(super) version: u64,
 }
 
+/// A whole recording. A file is untrusted, so each [`Text`] is cut to the length in its type.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct File {
     format: Text<40>,
     version: u64,
+    /// The version of Raftworks that made the recording.
     pub(super) simulator: Text<40>,
+    /// The name of the recorded implementation.
     pub(super) name: Text<60>,
     pub(super) capabilities: Capabilities,
     pub(super) seed: u64,
+    /// The number of events in the run.
     pub(super) events: u64,
     pub(super) digest: Text<16>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) reported_failure: Option<ReportedFailure>,
     pub(super) scenario: String,
+    /// The distinct messages, to which [`RecordedOutput::Send`] refers by position.
     pub(super) messages: Vec<Message>,
     pub(super) tapes: Vec<RecordedTape>,
 }
@@ -58,6 +70,7 @@ pub(super) struct Message {
 
 type MessageText = Text<240>;
 
+/// The inputs and results of one server, from a start until its crash or the end of the run.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct RecordedTape {
     pub(super) server: u64,
@@ -65,6 +78,8 @@ pub(super) struct RecordedTape {
     pub(super) steps: Vec<Step>,
 }
 
+/// One input and its result. A step that failed has an `error` instead of `outputs`, `status` and
+/// `log`.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Step {
@@ -88,7 +103,7 @@ pub(super) struct RecordedError {
     pub(super) message: Text<600>,
 }
 
-/// An [`Input`], or the start of a node.
+/// An [`Input`], or the start of a node. The variants are documented there.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum RecordedInput {
@@ -109,7 +124,7 @@ pub(super) enum RecordedInput {
     Stall,
 }
 
-/// An [`Output`].
+/// An [`Output`], without the contents of disk records. The variants are documented there.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum RecordedOutput {
@@ -202,7 +217,7 @@ impl File {
 
         // Each rewind or start may process every entry, and each start may copy every record.
         let starts = self.tapes.len() as u64;
-        let reprocessed = (rewinds + starts) * highest + starts * writes / 10;
+        let reprocessed = (rewinds + starts) * highest + starts * writes / RECORDS_PER_ENTRY;
         let covered: u64 = self
             .tapes
             .iter()
@@ -261,8 +276,7 @@ impl RecordedTape {
         for change in self.steps.iter().filter_map(|step| step.status.as_ref()) {
             if change.snapshot_index.is_some() || change.snapshot_term.is_some() {
                 index = change.snapshot_index.unwrap_or(index);
-                // The simulator rejects a far higher index, and the recording may show that error.
-                total += index.min(MAX_REPROCESSED / 10);
+                total += index.min(MAX_SNAPSHOT_COST);
             }
         }
         total
@@ -272,34 +286,47 @@ impl RecordedTape {
 impl Step {
     /// Converts `step`, and updates `status` from the one before it to the one after it.
     fn new(step: &TapeStep, status: &mut Status, messages: &mut MessageTable) -> Step {
-        let mut recorded = Step {
-            at: step.now_us,
-            input: RecordedInput::new(step.input.as_ref()),
+        let at = step.now_us;
+        let input = RecordedInput::new(step.input.as_ref());
+        let result = match &step.result {
+            Ok(result) => result,
+            Err(error) => return Step::failed(at, input, error),
+        };
+
+        let outputs = result
+            .outputs
+            .iter()
+            .map(|output| RecordedOutput::new(output, messages))
+            .collect();
+
+        let mut status_change = None;
+        if let Some(new) = &result.status {
+            status_change = Some(Box::new(StatusChange::between(status, new)));
+            status.clone_from(new);
+        }
+
+        Step {
+            at,
+            input,
+            outputs,
+            status: status_change,
+            log: result.log.clone().map(Box::new),
+            error: None,
+        }
+    }
+
+    fn failed(at: u64, input: RecordedInput, error: &NodeError) -> Step {
+        Step {
+            at,
+            input,
             outputs: Vec::new(),
             status: None,
             log: None,
-            error: None,
-        };
-
-        match &step.result {
-            Ok(result) => {
-                for output in &result.outputs {
-                    recorded.outputs.push(RecordedOutput::new(output, messages));
-                }
-                if let Some(new) = &result.status {
-                    recorded.status = Some(Box::new(StatusChange::between(status, new)));
-                    status.clone_from(new);
-                }
-                recorded.log = result.log.clone().map(Box::new);
-            }
-            Err(error) => {
-                recorded.error = Some(Box::new(RecordedError {
-                    kind: error.kind,
-                    message: Text::new(&error.message),
-                }));
-            }
+            error: Some(Box::new(RecordedError {
+                kind: error.kind,
+                message: Text::new(&error.message),
+            })),
         }
-        recorded
     }
 }
 

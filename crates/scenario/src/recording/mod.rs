@@ -33,8 +33,8 @@ pub struct Recording(Arc<Contents>);
 struct Contents {
     file: File,
     scenario: Scenario,
-    /// The text of each message in the file. All playbacks share these values, so that a world
-    /// which restarts a node again after a seek still finds the same inputs on the other tapes.
+    /// The text of each message in the file, created once and shared by all playbacks. A node that
+    /// is started again after a seek thus sends the same values that the other nodes have received.
     payloads: Vec<Opaque>,
 }
 

@@ -12,7 +12,6 @@ use crate::ScenarioWorld;
 /// The most followers and members, taken together, that a recorded status may list.
 const MAX_LISTED_SERVERS: usize = 256;
 
-/// An implementation whose nodes return recorded results instead of running any code.
 pub(super) struct Playback(pub(super) Recording);
 
 impl Implementation for Playback {
@@ -63,6 +62,7 @@ struct RecordedNode {
     tape: usize,
     /// The index of the next step on the tape.
     position: usize,
+    /// The status after the last step. The file stores only the changes to it.
     status: Status,
 }
 

@@ -88,19 +88,23 @@ bitflags! {
         const NEGATIVE = 1 << 11;
         /// An election timer was reset.
         const TIMER = 1 << 12;
-        /// A server refused a vote or a PreVote. A leader that grants a vote refuses its pending
-        /// reads, so [`EventFlags::REFUSED`] does not tell.
+        /// A server refused a vote or a PreVote. [`EventFlags::REFUSED`] is ambiguous for a vote
+        /// request, because a leader that grants its vote also refuses its pending reads.
         const VOTE_REFUSED = 1 << 13;
     }
 }
 
 /// Fixed-size summary of one event.
+///
+/// To fit into 24 bytes, the private fields use sentinels instead of `Option`s, and narrow
+/// integers. The accessors decode them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EventSummary {
     /// Time of the event.
     pub time: Time,
     cause: u32,
-    /// The index and the count of a message, or the target mask of an action.
+    /// For a message, its [`index`](Self::index) in the low 24 bits and its [`count`](Self::count)
+    /// above them. For an action, the [`target_mask`](Self::target_mask).
     detail: u32,
     term: u16,
     /// Effects of the event.
@@ -207,7 +211,8 @@ pub struct CommitRecord {
 pub struct EventIndex {
     summaries: ChunkedVec<EventSummary>,
     role_changes: ChunkedVec<RoleChange>,
-    /// Most recent role change of each server.
+    /// Most recent role change of each server, indexed by lane. Its length is the number of server
+    /// lanes that `summaries` assumes, so `move_client_lanes` must run before the length changes.
     latest: Vec<RoleChange>,
     /// Number of servers at the start of the run.
     initial_servers: usize,
@@ -363,6 +368,8 @@ fn role_change_of(host: &Host, number: u64, time: Time) -> RoleChange {
 }
 
 fn summarize(event: &Event, world: &ScenarioWorld) -> EventSummary {
+    // Start with no participants and no message. Each kind of event fills in the fields that it
+    // has.
     let mut summary = EventSummary {
         time: event.time,
         cause: event.cause.map_or(NONE_32, |cause| cause as u32),
@@ -431,6 +438,7 @@ fn summarize(event: &Event, world: &ScenarioWorld) -> EventSummary {
     summary
 }
 
+/// Returns the lane of `address`, or [`NONE_8`] if the lane does not fit into a byte.
 fn lane_of(world: &ScenarioWorld, address: Address) -> u8 {
     let lane = match address {
         Address::Server(server) => server.0 - 1,
@@ -439,7 +447,6 @@ fn lane_of(world: &ScenarioWorld, address: Address) -> u8 {
     lane.try_into().unwrap_or(NONE_8)
 }
 
-/// Fills in the endpoints and payload summary of a message.
 fn summarize_message(
     summary: &mut EventSummary,
     world: &ScenarioWorld,
@@ -457,7 +464,6 @@ fn summarize_message(
     }
 }
 
-/// Fills in the endpoints and the kind of a message.
 fn summarize_id(summary: &mut EventSummary, world: &ScenarioWorld, id: MessageId) {
     summary.lane = lane_of(world, id.to);
     summary.sender_lane = lane_of(world, id.from);
@@ -499,6 +505,7 @@ impl PayloadSummary {
                     payload.index = index.map_or(0, |index| index.0);
                     payload.is_negative = index.is_none();
                 }
+                // A summary keeps nothing of the other messages' payloads.
                 _ => {}
             },
             Packet::Request(request) => {
@@ -555,7 +562,6 @@ impl PayloadSummary {
     }
 }
 
-/// Fills in the tag and targets of an action.
 fn summarize_action(
     summary: &mut EventSummary,
     world: &ScenarioWorld,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use raftworks_core::Time;
 
 use crate::replay::run::Run;
-use crate::{Directive, ExpectationChecker, Scenario, ScenarioStep, Schedule};
+use crate::{Directive, ExpectationChecker, ExpectationResult, Scenario, ScenarioStep, Schedule};
 
 /// A run exported as scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,15 +65,17 @@ fn with_actions(run: &Run) -> Scenario {
 
     for recorded in run.actions() {
         let action = recorded.action.clone();
-        let invitation = replay.as_mut().and_then(|replay| {
+        let mut invitation = None;
+        if let Some(replay) = &mut replay {
             replay.seek(recorded.number);
-            replay.world().step_replaced_by(&action)
-        });
+            invitation = replay.world().step_replaced_by(&action);
+        }
 
         if let Some((index, due)) = invitation
             && let Some(step) = scenario.steps.get_mut(index)
         {
             step.directive = Directive::Act(action);
+            // If the user acted before the step was due, move the step to that time.
             if recorded.time < due {
                 step.when = Schedule::At(recorded.time);
                 step.delay_us = 0;
@@ -87,15 +89,17 @@ fn with_actions(run: &Run) -> Scenario {
 
 /// Removes the expectations that fail in `run` from `scenario`, and returns their text.
 fn remove_failed_expectations(scenario: &mut Scenario, run: &Run) -> Vec<String> {
-    let mut results = results(run).into_iter();
+    let mut passed = Vec::new();
     let mut failed = Vec::new();
-    scenario.expectations.retain(|expectation| {
-        let holds = results.next().unwrap_or(true);
-        if !holds {
-            failed.push(expectation.to_string());
+    for (expectation, result) in scenario.expectations.iter().zip(check_expectations(run)) {
+        if result.holds {
+            passed.push(expectation.clone());
+        } else {
+            failed.push(result.text);
         }
-        holds
-    });
+    }
+
+    scenario.expectations = passed;
     failed
 }
 
@@ -111,8 +115,8 @@ fn end_time(run: &Run) -> Time {
     run.scenario().until.max(last)
 }
 
-/// Returns whether each expectation passes.
-fn results(run: &Run) -> Vec<bool> {
+/// Replays `run`, and returns one result per expectation, in the scenario's order.
+fn check_expectations(run: &Run) -> Vec<ExpectationResult> {
     let until = end_time(run);
     let mut run = fresh_copy(run);
     let mut checker = ExpectationChecker::new(Arc::clone(run.scenario()));
@@ -122,11 +126,7 @@ fn results(run: &Run) -> Vec<bool> {
         checker.observe(run.world());
     }
 
-    checker
-        .finish(run.world())
-        .into_iter()
-        .map(|result| result.holds)
-        .collect()
+    checker.finish(run.world())
 }
 
 /// Returns the index of the first event at which `scenario` diverges from `run`.

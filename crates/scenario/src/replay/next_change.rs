@@ -3,7 +3,7 @@
 use raftworks_core::{Index, Position, Role, Time};
 use raftworks_sim::Host;
 
-use crate::{GoalCondition, Run, ScenarioWorld};
+use crate::{GoalCondition, Run, ScenarioWorld, SetbackHit};
 
 /// The longest time to wait for a change, in microseconds.
 const MAX_WAIT_US: u64 = 200_000;
@@ -18,9 +18,10 @@ const MAX_SEARCH_WORK: u64 = 250_000;
 struct VisibleState {
     /// The role, last entry and commit index of each server, or `None` if it is down.
     servers: Vec<Option<(Role, Position, Index)>>,
+    /// The number of requests that have been completed or abandoned.
     responses: u64,
     goals_met: usize,
-    setback: Option<(usize, u64)>,
+    setback: Option<SetbackHit>,
 }
 
 impl VisibleState {
@@ -54,7 +55,8 @@ impl Run {
     /// and ignores failed elections.
     pub fn next_change(&self, now: Time) -> Time {
         let period_us = leaderless_period_us(self.world());
-        // Goals are checked only at events, and the first one after the period may come much later.
+        // Goals are checked only at events, and the first event after the period may come much
+        // later, so the search covers twice the period.
         let deadline = now.after_us(period_us.map_or(MAX_WAIT_US, |us| us.saturating_mul(2)));
         let max_events = MAX_EVENTS.min(MAX_SEARCH_WORK / self.world().hosts().len() as u64);
 
@@ -79,11 +81,16 @@ impl Run {
     /// Moves the playhead forward to where the user takes over a challenge: after the scenario's last
     /// step. Does nothing in any other scenario.
     pub fn seek_challenge_start(&mut self) {
-        while self.scenario().is_challenge()
-            && self.world().has_script()
-            && self.moment() < MAX_EVENTS
-            && self.next_event_by(self.scenario().until).is_some()
-        {}
+        if !self.scenario().is_challenge() {
+            return;
+        }
+
+        let until = self.scenario().until;
+        while self.world().has_script() && self.moment() < MAX_EVENTS {
+            if self.next_event_by(until).is_none() {
+                break;
+            }
+        }
     }
 }
 

@@ -37,8 +37,7 @@ use crate::{RunAction, Scenario, ScenarioWorld};
 
 /// Number of events between checkpoints of a small cluster. Replaying this many takes a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
-/// The interval between checkpoints grows with the number of links: it is [`CHECKPOINT_EVENTS`] per
-/// this many, and never less.
+/// A large cluster waits [`CHECKPOINT_EVENTS`] between checkpoints for every this many links.
 const CHECKPOINT_LINKS: u64 = 200;
 
 /// The kind of event that a [`RunMark`] records.
@@ -92,14 +91,20 @@ pub struct RunMark {
 pub struct Run {
     scenario: Arc<Scenario>,
     seed: u64,
+    /// The user's actions, with strictly increasing event numbers.
     actions: Vec<RunAction>,
     /// The number of events between checkpoints.
     checkpoint_events: u64,
     /// Cluster states after 0, `checkpoint_events`, 2 × `checkpoint_events`, … events.
     checkpoints: Vec<Arc<ScenarioWorld>>,
+    /// Cluster state at the playhead.
     world: ScenarioWorld,
-    /// Cluster state at the frontier, saved when the playhead moves away from it.
+    /// Cluster state at the frontier, saved when the playhead moves away from it. If this is
+    /// `None`, `world` is at the frontier.
     latest: Option<Arc<ScenarioWorld>>,
+    /// The number of events simulated so far. `checkpoints`, `marks`, `journal` and `event_index`
+    /// reach up to here: `advance_frontier` extends them, and `truncate_at_playhead` cuts them
+    /// back.
     frontier: u64,
     frontier_time: Time,
     marks: ChunkedVec<RunMark>,
@@ -165,7 +170,7 @@ impl Run {
     /// simulating any event.
     #[must_use]
     pub fn with_event_index(mut self) -> Run {
-        debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
+        debug_assert_eq!(self.frontier, 0, "the index must start at the first event");
         self.event_index = Some(EventIndex::new(&self.world));
         self.world.record_significant_events();
         self.checkpoints = vec![Arc::new(self.world.clone())];
@@ -339,7 +344,11 @@ impl Run {
             self.restore_checkpoint(index);
         }
 
-        while self.moment() < moment && self.step_forward().is_some() {}
+        while self.moment() < moment {
+            if self.step_forward().is_none() {
+                break;
+            }
+        }
     }
 
     /// Moves the playhead to just after the last event at or before `time`.
@@ -452,7 +461,6 @@ impl Run {
             .filter(|action| action.number == moment)
     }
 
-    /// Records marks for the latest event.
     fn record_marks(&mut self, violations_before: usize, caption_before: Option<u32>) {
         let Some(event) = self.world.last_event() else {
             return;
@@ -550,7 +558,11 @@ impl Run {
             cursor.world = self.world.clone();
         }
 
-        while cursor.moment() < moment && cursor.step(self).is_some() {}
+        while cursor.moment() < moment {
+            if cursor.step(self).is_none() {
+                break;
+            }
+        }
         cursor
     }
 

@@ -39,15 +39,16 @@ pub struct ChallengeProgress {
     /// Whether the moves are the author's. A `take-over` after the start marks such a run, so that
     /// the mark survives in a link.
     pub is_demonstration: bool,
-    /// The position in [`Challenge::setbacks`] of the loss, and the moment of the first loss.
-    pub loss: Option<(usize, u64)>,
-    /// The position and the moment of the latest near miss, until the next move or goal.
-    pub miss: Option<(usize, u64)>,
+    /// Once the attempt is lost: the topmost `lost` line that has applied so far, and the moment at
+    /// which the attempt was first lost.
+    pub loss: Option<SetbackHit>,
+    /// The latest near miss, until the next move or goal.
+    pub miss: Option<SetbackHit>,
     /// Whether the condition of each setback holds.
     pub setbacks: Vec<bool>,
     /// Whether the scenario had steps left before the latest event.
     was_preparing: bool,
-    /// The time of the last move, or the last time at which there was a leader.
+    /// The last time at which the user moved, there was a leader, or the scenario had steps left.
     undisturbed_since: Time,
     /// The action of the previous event, if it was a move.
     previous_move: Option<Action>,
@@ -55,6 +56,15 @@ pub struct ChallengeProgress {
     writes: Vec<Position>,
     /// The last entry of each log before the latest event.
     log_ends: Vec<Position>,
+}
+
+/// A setback that has occurred in an attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SetbackHit {
+    /// The setback's position in [`Challenge::setbacks`].
+    pub position: usize,
+    /// The number of events up to and including the one that caused it.
+    pub moment: u64,
 }
 
 impl ChallengeProgress {
@@ -65,9 +75,11 @@ impl ChallengeProgress {
             return;
         }
 
+        // `count_move` needs the value of `was_preparing` from before this event.
         self.count_move(challenge, world);
-        self.record_writes(world);
         self.was_preparing = world.has_script();
+
+        self.record_writes(world);
         if world.has_script() || world.hosts().iter().any(Host::is_leader) {
             self.undisturbed_since = world.now();
         }
@@ -93,14 +105,20 @@ impl ChallengeProgress {
         // Going backward lets the first line that applies have the last word.
         for (position, setback) in challenge.setbacks.iter().enumerate().rev() {
             let holds = self.is_met(&setback.condition, world);
-            let has_held = std::mem::replace(&mut self.setbacks[position], holds);
+            let held_before = self.setbacks[position];
+            self.setbacks[position] = holds;
+            if !holds || world.has_script() {
+                continue;
+            }
+
+            let moment = world.events();
+            let hit = SetbackHit { position, moment };
             match setback.kind {
-                _ if !holds || world.has_script() => {}
                 SetbackKind::Lost => {
-                    let (first, moment) = self.loss.unwrap_or((position, world.events()));
-                    self.loss = Some((first.min(position), moment));
+                    let loss = self.loss.get_or_insert(hit);
+                    loss.position = loss.position.min(position);
                 }
-                SetbackKind::Missed if !has_held => self.miss = Some((position, world.events())),
+                SetbackKind::Missed if !held_before => self.miss = Some(hit),
                 SetbackKind::Missed | SetbackKind::Stuck => {}
             }
         }
@@ -108,6 +126,7 @@ impl ChallengeProgress {
 
     /// Counts the latest event if it is a move. One that is not permitted voids the attempt.
     fn count_move(&mut self, challenge: &Challenge, world: &ScenarioWorld) {
+        // Two directions of a link are one move only if no other event comes between them.
         let previous = self.previous_move.take();
         let EventKind::Acted {
             action,
@@ -127,6 +146,7 @@ impl ChallengeProgress {
             return;
         }
 
+        // A `take-over` gets here only if it has interrupted the preparation of the challenge.
         let is_early = world.has_script() || *action == Action::TakeOver;
         self.miss = None;
         self.is_void = is_early || !challenge.permits(action);

@@ -41,7 +41,6 @@ pub(crate) fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
     }
 }
 
-/// Returns whether the configuration of `host` is committed, not joint, and has exactly `voters`.
 fn has_committed_voters(host: &Host, voters: &[ServerId]) -> bool {
     let mut voters = voters.to_vec();
     voters.sort_unstable();
@@ -53,7 +52,6 @@ fn has_committed_voters(host: &Host, voters: &[ServerId]) -> bool {
         && configuration.voters() == voters
 }
 
-/// Returns whether the user's last completed request was a read of `key` that returned `expected`.
 fn last_read_returned(world: &ScenarioWorld, key: &str, expected: &str) -> bool {
     match world.clients().first().and_then(Client::last_completed) {
         Some((invocation, ResponseBody::Value { value, .. })) => {
@@ -116,7 +114,6 @@ fn converged(world: &ScenarioWorld) -> bool {
     })
 }
 
-/// Returns the terms of the entries in the log of `host`.
 pub(crate) fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
     let log = host.node().log();
     log.range(Index(1), log.last().index)

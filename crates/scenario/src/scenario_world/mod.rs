@@ -14,7 +14,7 @@ use raftworks_check::{
 use raftworks_core::Time;
 use raftworks_sim::{Action, Event, World};
 
-pub use self::challenge_progress::ChallengeProgress;
+pub use self::challenge_progress::{ChallengeProgress, SetbackHit};
 use crate::significant::{OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents};
 use crate::{Caption, Details, Invitation, Scenario, Schedule, Script, UpcomingStep};
 
@@ -94,7 +94,8 @@ impl ScenarioWorld {
     /// Processes the next step or event, and returns the event. Returns `None` if the run was
     /// aborted or nothing is pending.
     pub fn step(&mut self) -> Option<&Event> {
-        self.step_before(None).then_some(self.world.event())
+        let has_stepped = self.step_before(None);
+        has_stepped.then_some(self.world.event())
     }
 
     /// Like [`ScenarioWorld::step`], but does nothing if the event is due after `deadline`.
@@ -149,7 +150,8 @@ impl ScenarioWorld {
             significant.observe(&self.world, self.checks.history());
         }
 
-        // Only the logs and their indexes are ever revealed this way.
+        // `reveal` adds nothing but the logs and their indexes. It reads the overwritten entries,
+        // so it comes after the significant events.
         if !self.details().contains(Details::LOGS | Details::INDEXES) {
             self.script.details = reveal::needed_details(self);
         }

@@ -60,7 +60,6 @@ struct ComparedEntries {
     own_index: Index,
 }
 
-/// Returns the entries that were compared, if `note` is a refusal that compares two logs.
 fn compared_entries(note: Note) -> Option<ComparedEntries> {
     match note {
         Note::VoteRefused {
@@ -96,8 +95,9 @@ fn compared_entries(note: Note) -> Option<ComparedEntries> {
     }
 }
 
-/// Returns whether `host` leads and has yet to commit a visible entry of an earlier term. Without
-/// its no-op, it would seem to do so by counting replicas, which Figure 8 forbids (§5.4.2).
+/// Returns whether `host` leads and has yet to commit a visible entry of an earlier term. With its
+/// no-op hidden, the leader would seem to commit that entry by counting replicas, which Figure 8
+/// forbids (§5.4.2).
 fn has_inherited_write(host: &Host) -> bool {
     if !host.is_leader() {
         return false;

@@ -89,14 +89,14 @@ impl Journal {
         self.lines.truncate(self.lines_before(moment));
     }
 
-    /// Returns the index of the recent line that `event` repeats, if any.
     fn line_repeated_by(&self, event: &SignificantEvent) -> Option<usize> {
         for index in (0..self.lines.len()).rev().take(FOLD_WINDOW) {
             let earlier = &self.lines.get(index)?.event;
             if earlier == event {
                 return Some(index);
             }
-            // Folding across a turning point would list an effect before its cause.
+            // Counting a repetition across a turning point, such as a crash, would list an effect
+            // before its cause.
             if earlier.is_turning_point() || event.is_turning_point() {
                 break;
             }

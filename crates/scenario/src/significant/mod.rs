@@ -188,6 +188,9 @@ impl SignificantEvent {
 }
 
 /// The state needed to recognize significant events.
+///
+/// While [`observe`](Self::observe) handles an event, `servers` and `transfer` still describe the
+/// cluster before that event. It updates them last.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SignificantEvents {
     /// Whatever is significant about the last event.
@@ -197,11 +200,11 @@ pub(crate) struct SignificantEvents {
     requests: UserRequests,
     pub(crate) overwritten: OverwrittenEntries,
     pub(crate) side_clients: SideClients,
-    /// The state of each server before the latest event.
+    /// The state of each server, indexed like [`World::hosts`].
     servers: Vec<ServerState>,
-    /// The leader and the target of the leadership transfer that was in progress before the latest event.
+    /// The leader and the target of the leadership transfer that is in progress.
     transfer: Option<(ServerId, ServerId)>,
-    /// The latest configuration to be committed or forced.
+    /// The latest configuration to be committed or forced. The next one is compared with it.
     configuration: Option<Configuration>,
     /// The index of that configuration.
     configuration_index: Index,
@@ -220,6 +223,7 @@ impl SignificantEvents {
         tracker.remember_servers(world);
         tracker.overwritten.remember_tails(world);
 
+        // A server that is not an initial member may know no configuration, so take the largest.
         let nodes = world.hosts().iter().map(Host::node);
         if let Some(node) = nodes.max_by_key(|node| node.configuration().all().len()) {
             tracker.remember_configuration(node);
@@ -233,6 +237,8 @@ impl SignificantEvents {
         self.overwritten.observe(world);
         self.side_clients.observe(world);
 
+        // The order of these calls is the order of the lines in the journal. A forced configuration
+        // must also be known before a note reports its commit.
         self.observe_processes(world);
         self.observe_action(world);
         self.observe_forced_members(world);
@@ -242,7 +248,7 @@ impl SignificantEvents {
         }
         self.requests.observe(world, history, &mut self.latest);
 
-        // A round can also end without a leader's message, for example in a crash.
+        // A PreVote round can also end without a leader's message, for example in a crash.
         self.refused.retain(|&id| is_pre_candidate(world, id));
         let transfer_of = |host: &Host| Some((host.id(), host.node().transfer_target()?));
         self.transfer = world.hosts().iter().find_map(transfer_of);

@@ -50,6 +50,7 @@ impl OverwrittenEntries {
             }
         }
 
+        // This comes last, because `record` finds the removed entries in the old tails.
         self.remember_tails(world);
     }
 
@@ -81,6 +82,7 @@ fn update_tail(host: &Host, tail: &mut VecDeque<Entry<Command>>) {
         return;
     }
 
+    // Drop the copies of entries that the log no longer has.
     while let Some(copy) = tail.back()
         && log.get(copy.index).map(Entry::position) != Some(copy.position())
     {

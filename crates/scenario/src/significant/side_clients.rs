@@ -23,8 +23,8 @@ pub struct SideClients {
     pub partitioned_in: Option<u64>,
     /// The last write of each client that has sent one, sorted by client.
     pub writes: Vec<SingleWrite>,
-    /// Whether nothing but a heal has been done to the cluster since one of these writes was sent,
-    /// committed or lost.
+    /// Whether `writes` is still what the user should look at. It is set when one of them is sent,
+    /// committed or lost. A later read or fault clears it, for example, but a heal does not.
     pub are_latest_news: bool,
     /// The last refusal that made a client give up a request.
     pub refusal: Option<Refusal>,
@@ -124,14 +124,18 @@ impl SideClients {
 
         if let Some(refusal) = refusal_in_last_event(world) {
             self.refusal = Some(refusal);
-            // Only a redirect is part of a write's fate, so any other refusal is newer news.
-            self.are_latest_news &= refusal.is_redirect;
+            // A redirect can show up in a write's fate. Any other refusal supersedes the writes.
+            if !refusal.is_redirect {
+                self.are_latest_news = false;
+            }
         }
 
         for write in &mut self.writes {
             let was_final = write.fate.is_final();
             write.observe(world);
-            self.are_latest_news |= write.fate.is_final() && !was_final;
+            if write.fate.is_final() && !was_final {
+                self.are_latest_news = true;
+            }
         }
     }
 
@@ -145,11 +149,13 @@ impl SideClients {
                 return self.update_sides(world, Some(server));
             }
             Action::ReadOnce { .. } => self.are_latest_news = false,
+            // These keep the writes on display, so that the user can watch how they end.
             Action::Abandon(_)
             | Action::Load(_)
             | Action::Heal
             | Action::Restore { .. }
             | Action::TakeOver => {}
+            // Any other action moves on from the writes that have ended.
             _ => {
                 self.writes.retain(|write| write.is_pending);
                 self.are_latest_news = false;
@@ -203,13 +209,15 @@ impl SideClients {
         }
 
         self.partitioned_in.get_or_insert(world.event().number);
+
+        // Client 0 gets the anchor's side, or else the largest. Client 1 gets the largest of the
+        // rest.
         let has_anchor = |side: &[ServerId]| anchor.is_some_and(|id| side.contains(&id));
         sides.sort_by_key(|side| Reverse((has_anchor(side), side.len())));
         sides.truncate(2);
         self.sides = sides.try_into().ok();
     }
 
-    /// Returns whether the sides of the last partition are still of interest.
     fn outlasts_partition(&self, world: &World) -> bool {
         // A request that is submitted after the partition does not prolong it.
         if let EventKind::Acted {

@@ -70,13 +70,25 @@ impl UserRequests {
         reporter.observe_response();
         self.observe_effects(&mut reporter);
         self.observe_stalls(&mut reporter);
+        self.observe_abandoned(&mut reporter);
+    }
 
-        self.abandoned.retain(|&number| match history.get(number) {
-            Some(record) if record.effect.is_some() => {
+    /// Reports the abandoned commands that have been applied after all, and stops following them.
+    fn observe_abandoned(&mut self, reporter: &mut Reporter<'_>) {
+        let history = reporter.history;
+        for &number in &self.abandoned {
+            if let Some(record) = history.get(number)
+                && record.effect.is_some()
+            {
                 reporter.report(record, RequestStage::AppliedUnacknowledged);
-                false
             }
-            record => record.is_some(),
+        }
+
+        // A command that the history has evicted cannot be followed either.
+        self.abandoned.retain(|&number| {
+            history
+                .get(number)
+                .is_some_and(|record| record.effect.is_none())
         });
     }
 
@@ -100,7 +112,7 @@ impl UserRequests {
 
             if stage == RequestStage::Abandoned {
                 self.follow(record);
-                // The refusal that made the client give up has a line already.
+                // `observe_response` has already reported the refusal that made the client give up.
                 if matches!(event.kind, EventKind::Delivered { .. }) {
                     continue;
                 }
@@ -112,7 +124,7 @@ impl UserRequests {
     /// Reports the requests that have just begun to wait at a leader without a quorum.
     fn observe_stalls(&mut self, reporter: &mut Reporter<'_>) {
         let world = reporter.world;
-        let known = std::mem::take(&mut self.stalled);
+        let mut stalled = Vec::new();
 
         for client in world
             .clients()
@@ -128,13 +140,15 @@ impl UserRequests {
                     && !has_quorum(world, host)
                     && let Some(record) = reporter.find(client.id(), sequence)
                 {
-                    self.stalled.push(record.number);
-                    if !known.contains(&record.number) {
+                    stalled.push(record.number);
+                    if !self.stalled.contains(&record.number) {
                         reporter.report(record, RequestStage::NoQuorum(host.id()));
                     }
                 }
             }
         }
+
+        self.stalled = stalled;
     }
 
     /// Starts following an abandoned command, which may still be applied.

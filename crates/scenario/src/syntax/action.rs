@@ -25,12 +25,13 @@ use super::value::{
     value_text,
 };
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::keywords::{FAULT_VERBS, LINK_CLAUSES, LinkProperty};
+use crate::keywords::{ChangeVerb, FAULT_VERBS, LINK_CLAUSES, LinkProperty};
 use crate::lexer::{Token, TokenCursor};
 use crate::syntax_tree::RunAction;
 use crate::validate::ReferenceKind;
 
-/// Parses a verb and its arguments. Of a link with `<->`, it returns only the first direction.
+/// Parses a verb and its arguments. For `a <-> b`, it returns only the action from `a` to `b`, and
+/// [`way_back`] supplies the other.
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
@@ -87,11 +88,17 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             to: single_selector(line)?,
             by: optional_target(line, "by")?,
         },
-        "add" if line.take_word("server") => Action::AddServer,
-        "add" | "remove" | "reconfigure" | "leave" | "quorums" => Action::Change {
-            change: member_change(verb, line)?,
-            by: optional_target(line, "by")?,
-        },
+        "add" => {
+            if line.take_word("server") {
+                Action::AddServer
+            } else {
+                change_members(ChangeVerb::Add, line)?
+            }
+        }
+        "remove" => change_members(ChangeVerb::Remove, line)?,
+        "reconfigure" => change_members(ChangeVerb::Reconfigure, line)?,
+        "leave" => change_members(ChangeVerb::Leave, line)?,
+        "quorums" => change_members(ChangeVerb::Quorums, line)?,
         "snapshot" => Action::Snapshot(selector(line)?),
         "wipe" => Action::Wipe(selector(line)?),
         "readmit" => Action::Readmit(selector(line)?),
@@ -103,8 +110,13 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             Action::ForceMembers { members, on }
         }
         "switch" => Action::Switch(runtime_setting(line)?),
-        "settle" if line.take_word("all") => Action::SettleAll,
-        "settle" => Action::Settle,
+        "settle" => {
+            if line.take_word("all") {
+                Action::SettleAll
+            } else {
+                Action::Settle
+            }
+        }
         "take-over" => Action::TakeOver,
         "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "rotate-keys" => {
             Action::Attack(attack(verb, line)?)
@@ -249,10 +261,17 @@ fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Opt
     Ok(None)
 }
 
-/// Parses the arguments of the membership change named by `verb`.
-pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
+fn change_members(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    Ok(Action::Change {
+        change: member_change(verb, line)?,
+        by: optional_target(line, "by")?,
+    })
+}
+
+/// Parses the arguments that follow `verb`.
+pub(super) fn member_change(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
     Ok(match verb {
-        "add" => {
+        ChangeVerb::Add => {
             const KINDS: [(&str, bool); 2] = [("voter", true), ("learner", false)];
             let is_voter = line.require_one_of(SyntaxElement::MemberKind, &KINDS)?;
             let target = single_selector(line)?;
@@ -262,10 +281,10 @@ pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Me
                 MemberChange::AddLearner(target)
             }
         }
-        "remove" => MemberChange::Remove(single_selector(line)?),
-        "leave" => MemberChange::Leave,
-        "quorums" => MemberChange::Quorums(quorums(line)?),
-        _ => MemberChange::Replace {
+        ChangeVerb::Remove => MemberChange::Remove(single_selector(line)?),
+        ChangeVerb::Leave => MemberChange::Leave,
+        ChangeVerb::Quorums => MemberChange::Quorums(quorums(line)?),
+        ChangeVerb::Reconfigure => MemberChange::Replace {
             members: members(line)?,
             stay: line.take_word("stay"),
         },
@@ -285,6 +304,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     line.require_word("to")?;
     let to = address(line)?;
 
+    // A message to or from a client has no term, which its ID records as 0.
     let between_servers = matches!((from, to), (Address::Server(_), Address::Server(_)));
     let term = if between_servers {
         line.require_word("in")?;
@@ -345,8 +365,9 @@ pub(super) fn way_back(action: &Action, line: &TokenCursor<'_>) -> Option<Action
     (back != *action).then_some(back)
 }
 
-/// Parses an action in a place that has no room for the second one that `<->` stands for.
+/// Parses exactly one action. It rejects `<->`, which stands for one action per direction.
 pub(super) fn single_action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    // A second cursor finds the arrow again, so that the error points at it.
     let mut arrow = line.clone();
     let action = action(line)?;
 
@@ -435,7 +456,6 @@ fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
     Ok(selector)
 }
 
-/// Converts a keyword, a server ID or a name to a selector.
 fn parse_selector(word: &str) -> Option<Selector> {
     if let Some((_, selector)) = SELECTORS.iter().find(|(name, _)| *name == word) {
         return Some(selector.clone());

@@ -10,12 +10,10 @@ use super::Parsed;
 use super::action::{endpoints, member_change, selector};
 use super::value::{key_and_value, number};
 use crate::expected_input::SyntaxElement;
+use crate::keywords::CHANGE_VERBS;
 use crate::lexer::{Token, TokenCursor};
 
-/// Keywords that start a membership change.
-const MEMBER_CHANGE_VERBS: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
-
-/// Parses the arguments of the attack named by `verb`.
+/// Parses the arguments of `verb`, which must name an attack.
 pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
     Ok(match verb {
         "tap" => {
@@ -37,16 +35,14 @@ pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
         "hold" => Attack::Hold(message_filter(line)?),
         "release" => Attack::Release(message_filter(line)?),
         "steal-keys" => Attack::StealKeys(selector(line)?),
-        _ => Attack::RenewKeys,
+        "rotate-keys" => Attack::RenewKeys,
+        _ => unreachable!("the caller has matched the verb of an attack"),
     })
 }
 
 /// Parses the argument of `forge`: a membership change or a message.
 fn forge(line: &mut TokenCursor<'_>) -> Parsed<Attack> {
-    line.suggest(MEMBER_CHANGE_VERBS);
-    let verb = line.peek_word().unwrap_or_default();
-    if MEMBER_CHANGE_VERBS.contains(&verb) {
-        line.skip();
+    if let Some(verb) = line.take_one_of(&CHANGE_VERBS) {
         return Ok(Attack::ForgeChange(member_change(verb, line)?));
     }
 

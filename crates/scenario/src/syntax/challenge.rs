@@ -11,7 +11,7 @@ use super::step::trigger;
 use super::value::{positive_time_us, quoted_text};
 use super::{Parsed, check_limit};
 use crate::expected_input::{InputLimit, SyntaxElement};
-use crate::keywords::{GOAL_CONDITIONS, MOVES};
+use crate::keywords::{GOAL_CONDITIONS, GoalKeyword, MOVES};
 use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 use crate::{Challenge, Condition, Goal, GoalCondition, Setback, SetbackKind, SolutionStep};
@@ -21,7 +21,7 @@ const MAX_SETBACKS: usize = 20;
 const MAX_CONDITIONS: usize = 5;
 const MAX_SOLUTION_STEPS: usize = 50;
 
-/// Parses the rest of a line that starts with `word`.
+/// Parses the rest of a line into `challenge`. `word` must be one of a challenge's keywords.
 pub(super) fn challenge_line(
     word: &str,
     challenge: &mut Challenge,
@@ -50,7 +50,8 @@ pub(super) fn challenge_line(
         }
         "par" => challenge.par = Some(count(line, SyntaxElement::Number)?),
         "hint" => challenge.hint = quoted_text(line)?,
-        _ => challenge.explanation = quoted_text(line)?,
+        "solved" => challenge.explanation = quoted_text(line)?,
+        _ => unreachable!("the caller has matched the keyword of a challenge line"),
     }
     Ok(())
 }
@@ -81,13 +82,12 @@ fn setback(kind: SetbackKind, challenge: &mut Challenge, line: &mut TokenCursor<
 /// Parses conditions that are joined by `and`, each with an optional `not`.
 fn conjunction(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
     let mut all = Vec::new();
-    while all.is_empty() || line.take_word("and") {
+    loop {
         check_limit(InputLimit::Conditions, all.len(), MAX_CONDITIONS, line)?;
-        all.push(if !is_at_key(line) && line.take_word("not") {
-            GoalCondition::Not(Box::new(goal_condition(line)?))
-        } else {
-            goal_condition(line)?
-        });
+        all.push(negatable_condition(line)?);
+        if !line.take_word("and") {
+            break;
+        }
     }
 
     Ok(match all.len() {
@@ -96,32 +96,42 @@ fn conjunction(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
     })
 }
 
+fn negatable_condition(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
+    // In `not=1`, the word is a key.
+    if !is_at_key(line) && line.take_word("not") {
+        return Ok(GoalCondition::Not(Box::new(goal_condition(line)?)));
+    }
+    goal_condition(line)
+}
+
 /// Parses a condition of an expectation, or one of those that only a goal can have.
 fn goal_condition(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
-    line.suggest(GOAL_CONDITIONS);
-    let word = line.peek_word().unwrap_or_default();
-    if is_at_key(line) || !GOAL_CONDITIONS.contains(&word) {
+    let keyword = if is_at_key(line) {
+        None
+    } else {
+        line.take_one_of(&GOAL_CONDITIONS)
+    };
+    let Some(keyword) = keyword else {
         return condition(line).map(GoalCondition::Holds);
-    }
+    };
 
-    line.skip();
-    Ok(match word {
-        "leaders" => GoalCondition::Leaders(server_count(line)?),
-        "when" => GoalCondition::When(trigger(line)?),
-        "split-vote" => GoalCondition::SplitVote,
-        "no-leader" => {
+    Ok(match keyword {
+        GoalKeyword::Leaders => GoalCondition::Leaders(server_count(line)?),
+        GoalKeyword::When => GoalCondition::When(trigger(line)?),
+        GoalKeyword::SplitVote => GoalCondition::SplitVote,
+        GoalKeyword::NoLeader => {
             line.require_word("for")?;
             GoalCondition::NoLeaderFor(positive_time_us(line)?)
         }
-        "write-appended" => GoalCondition::WriteAppended,
-        "write-removed" => GoalCondition::WriteRemoved,
-        "stored" => {
+        GoalKeyword::WriteAppended => GoalCondition::WriteAppended,
+        GoalKeyword::WriteRemoved => GoalCondition::WriteRemoved,
+        GoalKeyword::Stored => {
             let entry = entry(line)?;
             line.require_word("on")?;
             GoalCondition::Stored(entry, server_count(line)?)
         }
-        "replaced" => GoalCondition::Replaced(entry(line)?),
-        _ => GoalCondition::Holds(Condition::Violated {
+        GoalKeyword::Replaced => GoalCondition::Replaced(entry(line)?),
+        GoalKeyword::Violates => GoalCondition::Holds(Condition::Violated {
             property: property(line)?,
             also: Vec::new(),
         }),

@@ -59,7 +59,6 @@ fn unexpected_clause(line: &mut TokenCursor<'_>, unused: &[&'static str]) -> Par
     error
 }
 
-/// Parses the arguments of the clause that starts with `word`.
 fn clause(word: &str, line: &mut TokenCursor<'_>, client: &mut ClientSettings) -> Parsed<()> {
     match word {
         "pause" => client.think_time = span(line)?,
@@ -81,12 +80,14 @@ fn clause(word: &str, line: &mut TokenCursor<'_>, client: &mut ClientSettings) -
         "cas" => client.cas_ppm = percentage(line)?,
         "retry" => client.retry = on_or_off(line)?,
         "duplicate" => client.duplicate_ppm = percentage(line)?,
-        _ => client.abandon_ppm = percentage(line)?,
+        "abandon" => client.abandon_ppm = percentage(line)?,
+        _ => unreachable!("every word in `CLIENT_CLAUSES` has an arm"),
     }
     Ok(())
 }
 
 fn outstanding(line: &mut TokenCursor<'_>, client: &ClientSettings) -> Parsed<u32> {
+    // The limit is set once `every` has been parsed.
     if client.open_loop_limit.is_none() {
         return Err(line.expected(SyntaxElement::EveryBeforeOutstanding));
     }

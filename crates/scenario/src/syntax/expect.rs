@@ -15,7 +15,7 @@ use super::value::{key_and_value, number, time};
 use super::{Parsed, checked, terms};
 use crate::error::{ParseError, nearest};
 use crate::expected_input::SyntaxElement;
-use crate::keywords::{CONDITIONS, COUNTS};
+use crate::keywords::{CONDITIONS, COUNTS, ConditionKeyword};
 use crate::lexer::{Token, TokenCursor};
 use crate::validate::ReferenceKind;
 use crate::{Condition, Expectation, ServerScope, TimeConstraint};
@@ -25,8 +25,12 @@ pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {
     line.suggest(["always", "never", "violates"]);
     line.suggest(COUNTS.map(|(word, _)| word));
 
-    let (condition, timing) = match line.peek_word() {
-        _ if is_at_key(line) => condition_with_deadline(line)?,
+    let keyword = if is_at_key(line) {
+        None
+    } else {
+        line.peek_word()
+    };
+    let (condition, timing) = match keyword {
         Some("violates") => violated(line)?,
         Some("always") => {
             line.skip();
@@ -152,35 +156,31 @@ pub(super) fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
         return Ok(Condition::Value { key, value, at });
     }
 
-    let word = line.peek_word().unwrap_or_default();
-    if !CONDITIONS.contains(&word) {
-        return Err(line.expected_one_of(SyntaxElement::Condition, &CONDITIONS));
-    }
-
-    line.skip();
-    Ok(match word {
-        "leader" => Condition::Leader(match line.peek_word() {
+    let keyword = line.require_one_of(SyntaxElement::Condition, &CONDITIONS)?;
+    Ok(match keyword {
+        ConditionKeyword::Leader => Condition::Leader(match line.peek_word() {
+            // Without a selector, any server may be the leader. These words start the next clause.
             Some("by" | "at" | "from" | "and") | None => Selector::All,
             Some(_) => selector(line)?,
         }),
-        "commit" => Condition::Committed {
+        ConditionKeyword::Commit => Condition::Committed {
             index: Index(number(line, SyntaxElement::Index)?),
             at: server_scope(line)?,
         },
-        "log" => {
+        ConditionKeyword::Log => {
             let server = server(line)?;
             line.require_symbol(":")?;
             let terms = terms(line)?;
             Condition::Log { server, terms }
         }
-        "voters" => Condition::Voters(servers(line)?),
-        "response" => {
+        ConditionKeyword::Voters => Condition::Voters(servers(line)?),
+        ConditionKeyword::Response => {
             let (key, value) = key_and_value(line)?;
             Condition::Response { key, value }
         }
-        "joint" => Condition::Joint,
-        "term" => Condition::Term(Term(number(line, SyntaxElement::TermNumber)?)),
-        _ => Condition::Converged,
+        ConditionKeyword::Joint => Condition::Joint,
+        ConditionKeyword::Term => Condition::Term(Term(number(line, SyntaxElement::TermNumber)?)),
+        ConditionKeyword::Converged => Condition::Converged,
     })
 }
 

@@ -12,25 +12,24 @@ use crate::expected_input::SyntaxElement;
 use crate::keywords::{CLOCK_FAULTS, ClockFaultKind, DISK_FAULTS, DiskFaultKind};
 use crate::lexer::TokenCursor;
 
-/// Parses the arguments of `crash`.
+/// Parses the arguments of `crash`, such as `2 keeping 1 torn`.
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let target = selector(line)?;
-
-    let mut surviving = SurvivingWrites {
-        writes: 0,
-        torn: false,
-    };
-    if line.take_word("keeping") {
-        surviving.writes = line.require(SyntaxElement::SurvivingWrites, |word| match word {
+    let writes = if line.take_word("keeping") {
+        line.require(SyntaxElement::SurvivingWrites, |word| match word {
             "all" => Some(u32::MAX),
             word => word.parse().ok(),
-        })?;
-    }
-    surviving.torn = line.take_word("torn");
+        })?
+    } else {
+        0
+    };
+    let torn = line.take_word("torn");
 
-    if surviving.writes == 0 && !surviving.torn {
+    // A crash that loses all pending writes is an ordinary one.
+    if writes == 0 && !torn {
         return Ok(Action::Crash(target));
     }
+    let surviving = SurvivingWrites { writes, torn };
     Ok(Action::Fault(Fault::Crash { target, surviving }))
 }
 
@@ -56,7 +55,7 @@ fn scheduling_point(line: &mut TokenCursor<'_>, min: u64) -> Parsed<u64> {
     })
 }
 
-/// Parses the arguments of the fault named by `verb`, other than `crash`.
+/// Parses the arguments of `verb`, which must be one of the `FAULT_VERBS`.
 pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     Ok(match verb {
         "clog" => {
@@ -95,10 +94,11 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
             target: selector(line)?,
             fault: disk(line)?,
         },
-        _ => Fault::Clock {
+        "clock" => Fault::Clock {
             target: selector(line)?,
             fault: clock(line)?,
         },
+        _ => unreachable!("every word in `FAULT_VERBS` has an arm"),
     })
 }
 
@@ -128,6 +128,7 @@ fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
         DiskFaultKind::Corrupt => DiskFault::Corrupt,
         DiskFaultKind::Truncate => {
             let first_lost = number(line, SyntaxElement::FirstLostEntry)?;
+            // Indexes start at 1, so 0 also stands for the whole log.
             DiskFault::Truncate(Index(first_lost.max(1)))
         }
         DiskFaultKind::Healthy => DiskFault::Healthy,

@@ -1,13 +1,22 @@
 //! Parser and printer of the scenario language.
 //!
-//! The parser is line-oriented and uses recursive descent. Each line is parsed independently and
-//! yields at most one syntax error, with its position and the expected input. References between
-//! lines are validated afterward. The printer consists of `Display` implementations, whose output
-//! parses back to an equivalent value.
+//! The parser uses recursive descent, and adds one line at a time to the scenario. A line yields at
+//! most one syntax error, with its position and the expected input, and parsing resumes on the next
+//! line. Repeated settings and exceeded limits are rejected at once. References that may point to a
+//! later line, such as names and server IDs, are validated at the end.
 //!
-//! This file contains the entry points and the cluster settings. Each submodule parses one
-//! construct, and prints it if its type belongs to this crate. The simulator's types, such as
-//! actions and options, are printed by [`raftworks_sim::notation`].
+//! The printer consists of `Display` implementations, whose output parses back to an equivalent
+//! value. Those for the simulator's types, such as actions and options, are in
+//! [`raftworks_sim::notation`].
+//!
+//! This file contains the entry points, the dispatch on a line's first word, and the simple
+//! settings. The rest of the grammar is in the submodules:
+//!
+//! - `step`: schedules, triggers and captions.
+//! - `action`, `fault` and `attack`: the actions of steps, and server selectors.
+//! - `expect` and `challenge`: expectations, and the goals and rules of a challenge.
+//! - `option`, `client` and `picture`: the settings that have a grammar of their own.
+//! - `value`: literals, such as times and percentages.
 
 mod action;
 mod attack;
@@ -52,7 +61,6 @@ const MAX_EXPECTATIONS: usize = 200;
 const MAX_CLIENTS: usize = 32;
 const MAX_LOG_ENTRIES: usize = 1_000;
 const MAX_LOG_TERM: u64 = u32::MAX as u64;
-/// Maximum number of errors reported for one input.
 const MAX_ERRORS: usize = 100;
 
 type Parsed<T> = Result<T, ParseError>;
@@ -85,12 +93,12 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
         return (scenario, vec![error]);
     }
 
-    let mut seen: Vec<&str> = Vec::new();
+    let mut seen_settings: Vec<&str> = Vec::new();
     let mut references = Vec::new();
     let mut errors = Vec::new();
     let mut unparsed = Vec::new();
     for (text, number) in lines(text).zip(1_u32..) {
-        match add_line(&mut scenario, &mut seen, number, text) {
+        match add_line(&mut scenario, &mut seen_settings, number, text) {
             Ok(found) => references.extend(found),
             Err(error) => {
                 errors.push(error);
@@ -113,13 +121,13 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
 /// Adds the statement on line `number` to `scenario`, and returns the references in it.
 fn add_line(
     scenario: &mut Scenario,
-    seen: &mut Vec<&'static str>,
+    seen_settings: &mut Vec<&'static str>,
     number: u32,
     text: &str,
 ) -> Parsed<Vec<Reference>> {
     let mut line = TokenCursor::new(number, text)?;
     if !line.is_at_end() {
-        check_unique(&line, seen)?;
+        record_unique(&line, seen_settings)?;
         statement(scenario, &mut line)?;
         line.require_end()?;
     }
@@ -236,8 +244,9 @@ fn check_size(text: &str) -> Parsed<()> {
     })
 }
 
-/// Rejects a repeated setting, which would otherwise silently override the first.
-fn check_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<()> {
+/// Adds the line's keyword to `seen` if it may appear only once. Fails on a repetition, which would
+/// otherwise silently override the first line.
+fn record_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<()> {
     let first = line.first_word();
     let Some(word) = UNIQUE_STATEMENTS
         .into_iter()
@@ -281,6 +290,7 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
 
 /// Parses a step. `cut 1 <-> 3` becomes `cut 1 -> 3`, followed by `then cut 3 -> 1`.
 fn add_steps(steps: &mut Vec<ScenarioStep>, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    // A two-way line needs room for two steps.
     let count = steps.len() + usize::from(is_two_way(line));
     check_limit(InputLimit::Steps, count, MAX_STEPS, line)?;
 
@@ -311,7 +321,6 @@ fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'
     Err(line.expected((limit, max as u64)))
 }
 
-/// Parses the rest of a line that starts with the setting `word`.
 fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let cluster = &mut scenario.cluster;
     match word {
@@ -367,8 +376,8 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
             line.require_word("off")?;
             cluster.options.rules.set_enabled(rule, false);
         }
-        // `link` is the only statement left.
-        _ => initial_link(&mut scenario.links, line)?,
+        "link" => initial_link(&mut scenario.links, line)?,
+        _ => unreachable!("every word in `STATEMENTS` has an arm here or in `statement`"),
     }
     Ok(())
 }

@@ -11,7 +11,7 @@ use super::action::server;
 use super::value::{number, percentage, positive_time_us, span, time};
 use super::{Parsed, checked};
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::keywords::{BACKOFFS, BackoffKind, OPTIONS, OVERRIDES};
+use crate::keywords::{BACKOFFS, BackoffKind, OPTIONS, OVERRIDES, OverrideKind};
 use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 
@@ -53,7 +53,6 @@ pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
     Ok(servers)
 }
 
-/// Parses the election and commit quorum sizes.
 pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
     let mut size = |expected: SyntaxElement| {
         line.require(expected, |word| {
@@ -69,29 +68,24 @@ pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
 
 /// Parses an override for `server`, such as `campaign off`.
 pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> Parsed<Setting> {
-    let name = line.peek_word().unwrap_or_default();
-    if !OVERRIDES.contains(&name) {
-        return Err(line.expected_one_of(SyntaxElement::ServerOverride, &OVERRIDES));
-    }
-
-    line.skip();
-    let server_override = match name {
-        "election-timeout" => {
+    let kind = line.require_one_of(SyntaxElement::ServerOverride, &OVERRIDES)?;
+    let server_override = match kind {
+        OverrideKind::ElectionTimeout => {
             let span = span(line)?;
             line.record_reference(ReferenceKind::ElectionTimeout(Some(server)));
             ServerOverride::ElectionTimeout(span)
         }
-        "heartbeat" => {
+        OverrideKind::Heartbeat => {
             let us = heartbeat(line)?;
             line.record_reference(ReferenceKind::Heartbeat(Some(server)));
             ServerOverride::Heartbeat(us)
         }
-        "pre-vote" => ServerOverride::PreVote(on_or_off(line)?),
-        "check-quorum" => ServerOverride::CheckQuorum(on_or_off(line)?),
-        "stickiness" => ServerOverride::Stickiness(on_or_off(line)?),
-        "apply" => ServerOverride::Apply(time(line)?.0),
-        "load" => ServerOverride::Load(time(line)?.0),
-        "rule" => {
+        OverrideKind::PreVote => ServerOverride::PreVote(on_or_off(line)?),
+        OverrideKind::CheckQuorum => ServerOverride::CheckQuorum(on_or_off(line)?),
+        OverrideKind::Stickiness => ServerOverride::Stickiness(on_or_off(line)?),
+        OverrideKind::Apply => ServerOverride::Apply(time(line)?.0),
+        OverrideKind::Load => ServerOverride::Load(time(line)?.0),
+        OverrideKind::Rule => {
             let rules: Vec<(&str, CoreRule)> = CoreRule::ALL
                 .iter()
                 .map(|&rule| (rule.name(), rule))
@@ -99,7 +93,7 @@ pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> P
             let rule = line.require_one_of(SyntaxElement::Rule, &rules)?;
             ServerOverride::Rule(rule, on_or_off(line)?)
         }
-        _ => ServerOverride::Campaign(on_or_off(line)?),
+        OverrideKind::Campaign => ServerOverride::Campaign(on_or_off(line)?),
     };
     Ok(Setting::Override(server, server_override))
 }
@@ -130,7 +124,6 @@ pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     option(line)
 }
 
-/// Parses the name of a rule.
 pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
     let rules: Vec<(&str, Rule)> = Rule::all()
         .iter()
@@ -139,7 +132,6 @@ pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
     line.require_one_of(SyntaxElement::Rule, &rules)
 }
 
-/// Parses an option and its value.
 pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let name = line.peek_word().unwrap_or_default();
     if !OPTIONS.contains(&name) {
@@ -159,11 +151,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
             let messages = count(line, InputLimit::Window, MAX_WINDOW_MESSAGES)?;
             Setting::Window(messages as u32)
         }
-        "snapshots" if line.take_word("off") => Setting::Snapshots(None),
-        "snapshots" => {
-            let every = count(line, InputLimit::Snapshots, MAX_SNAPSHOT_INTERVAL_ENTRIES)?;
-            Setting::Snapshots(Some(every))
-        }
+        "snapshots" => Setting::Snapshots(snapshot_interval(line)?),
         "trailing" => Setting::Trailing(number(line, SyntaxElement::EntryCount)?),
         "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, MAX_CHUNK_BYTES)?),
         "read-timeout" => Setting::ReadTimeout(positive_time_us(line)?),
@@ -172,11 +160,20 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "poll-delay" => Setting::PollDelay(time(line)?.0),
         "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
         "limit" => resource_limit(line)?,
-        _ => {
+        "protection" => {
             let words = PROTECTIONS.map(|protection| (protection.name(), protection));
             Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
         }
+        _ => unreachable!("every word in `OPTIONS` has an arm"),
     })
+}
+
+/// Parses a number of entries, or `off` as `None`.
+fn snapshot_interval(line: &mut TokenCursor<'_>) -> Parsed<Option<u64>> {
+    if line.take_word("off") {
+        return Ok(None);
+    }
+    count(line, InputLimit::Snapshots, MAX_SNAPSHOT_INTERVAL_ENTRIES).map(Some)
 }
 
 pub(super) fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
@@ -189,7 +186,6 @@ fn count(line: &mut TokenCursor<'_>, limit: InputLimit, max: u64) -> Parsed<u64>
     line.require((limit, max), |word| word.parse().ok().filter(is_valid))
 }
 
-/// Parses the name of a resource limit and its maximum.
 fn resource_limit(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
     let largest = match limit {
@@ -204,7 +200,6 @@ fn resource_limit(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     Ok(Setting::Limit(limit, max))
 }
 
-/// Parses `drift` and a percentage, or `off`.
 fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let words = [("drift", true), ("off", false)];
     if line.require_one_of(SyntaxElement::Lease, &words)? {

@@ -11,7 +11,6 @@ use crate::{Details, Scenario};
 /// The length of the longest label that fits on a phone.
 const MAX_LABEL_CHARS: u64 = 16;
 
-/// Parses the text of a server's label.
 pub(super) fn label(line: &mut TokenCursor<'_>) -> Parsed<String> {
     let expected = (InputLimit::TextChars, MAX_LABEL_CHARS);
     checked(line, expected, |line| {

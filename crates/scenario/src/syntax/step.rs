@@ -81,7 +81,6 @@ pub(super) fn counted_trigger(line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
     trigger_arguments(kind, line)
 }
 
-/// Parses what follows the keyword of a trigger. All of it is optional.
 fn trigger_arguments(mut kind: TriggerKind, line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
     if let TriggerKind::Commit(index) | TriggerKind::Apply(index) = &mut kind
         && line
@@ -180,7 +179,6 @@ fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     })
 }
 
-/// Parses the clauses that follow `bet`.
 fn bet(line: &mut TokenCursor<'_>) -> Parsed<Bet> {
     let winners = selector(line)?;
     let among = if line.take_word("among") {
@@ -222,7 +220,8 @@ fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
             break;
         }
 
-        // Only one choice may be right.
+        // Only one choice may be right, so `right` is no longer accepted once it has appeared. An
+        // error mentions `because` only where the question could end.
         let is_correct = match correct {
             None => line.require_one_of(
                 SyntaxElement::RightOrWrong,

@@ -18,7 +18,6 @@ const NUMBER_LIMIT: u64 = 1 << 40;
 const MAX_DECIMAL_PLACES: usize = 6;
 const MAX_TIME_US: u64 = 3_600 * SECOND_US;
 const SECOND_US: u64 = 1_000_000;
-/// Parts per million in one percent.
 const PERCENT_PPM: u64 = MILLION as u64 / 100;
 
 pub(super) fn number(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
@@ -65,7 +64,6 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parse
     }
 }
 
-/// Parses `key=value`.
 pub(super) fn key_and_value(line: &mut TokenCursor<'_>) -> Parsed<(String, String)> {
     let key = value_text(line, InputLimit::Key)?;
     line.require_symbol("=")?;
@@ -114,11 +112,11 @@ fn bounds_us(low: &str, high: &str) -> Option<(u64, u64)> {
     (min_us <= max_us).then_some((min_us, max_us))
 }
 
-/// Parses a positive integer, or `off` as 0.
+/// Parses a positive 32-bit integer, or `off` as 0, which is how a link represents "no limit".
 pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
     line.require(expected, |word| match word {
         "off" => Some(0),
-        word => word.parse().ok().filter(|n: &u64| (1..1 << 32).contains(n)),
+        word => word.parse::<u32>().ok().filter(|&n| n > 0).map(u64::from),
     })
 }
 
@@ -168,7 +166,11 @@ fn scaled(number: &str, unit: u64) -> Option<u64> {
 
     // Dividing by the scale last keeps the arithmetic exact.
     let scale = 10_u64.pow(fraction.len() as u32);
-    let fraction = fraction.parse().unwrap_or(0);
+    let fraction: u64 = if fraction.is_empty() {
+        0
+    } else {
+        fraction.parse().ok()?
+    };
     let whole: u64 = whole.parse().ok()?;
     let total = whole
         .checked_mul(scale)?

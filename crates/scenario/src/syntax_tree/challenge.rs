@@ -77,7 +77,7 @@ pub enum GoalCondition {
     NoLeaderFor(u64),
     /// A leader has appended a client's command since the challenge began.
     WriteAppended,
-    /// Such a command is now in no log.
+    /// A command that a leader has appended since the challenge began is now in no log or snapshot.
     WriteRemoved,
     /// At least this many logs contain the entry, including those of crashed servers.
     Stored(Position, u32),

@@ -92,7 +92,7 @@ pub fn find<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
 /// Advances the run to the first caption that starts with `prefix` and returns its time. The
 /// markers of bold terms are ignored.
 ///
-/// Returns `None` if the scenario ends first.
+/// Returns `None` if the scenario ends first, or the search reaches its limit of events.
 pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
     without_pauses(seek_caption_with_pauses(run, prefix, &mut async || {}))
 }

@@ -1,9 +1,11 @@
 //! Divides the scenario of a *figure*, an embed with one button, into the steps at which it waits.
 //!
-//! A caption that is followed by an invitation labels the button. Any other describes the picture.
+//! A caption that is followed by an invitation (an `invite` line) labels the button. Any other
+//! caption describes the picture.
 //!
-//! Captions are written for one exact run, so waiting must not change that run. The heartbeats that
-//! a reader sees meanwhile are a detour without the script, which the button discards.
+//! While a figure waits, the cluster keeps exchanging heartbeats where possible. Captions are written
+//! for one exact run, so these heartbeats must not become part of it. They are a *detour*: an
+//! [`Action::TakeOver`] cancels the script, and the button later discards all events since then.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -68,16 +70,20 @@ impl Figure {
         let mut steps: Vec<FigureStep> = Vec::new();
         while let Some(hold) = holds.next(run.moment()) {
             run.seek(hold.moment);
-            let mut step = FigureStep::new(&run, hold)?;
-            // A label and the caption directly before it are shown together.
-            if step.caption.is_empty()
-                && let Some(previous) = steps.pop_if(|last| last.hold.moment + 1 == hold.moment)
-            {
-                step.caption = previous.caption;
+            let step = FigureStep::new(&run, hold)?;
+            match steps.last_mut() {
+                // A label and the caption directly before it are shown together, as one step.
+                Some(last) if step.caption.is_empty() && last.hold.moment + 1 == hold.moment => {
+                    *last = FigureStep {
+                        caption: std::mem::take(&mut last.caption),
+                        ..step
+                    };
+                }
+                _ => steps.push(step),
             }
-            steps.push(step);
         }
 
+        // A figure needs two steps, and ends with a caption. Its button then starts over.
         match &mut steps[..] {
             [_, .., last] if !last.caption.is_empty() => last.label = t!("player-replay").into(),
             _ => return Err(t!("figure-invalid")),
@@ -111,25 +117,31 @@ impl Figure {
 impl FigureStep {
     fn new(run: &Run, hold: Hold) -> Result<FigureStep, &'static str> {
         let text = run.world().caption().map_or("", |caption| &caption.text);
-        let mut step = FigureStep {
-            hold,
-            caption: text.to_owned(),
-            label: t!("figure-next").to_owned(),
-            invited: None,
-            idle: idle_range(run.world()),
+        let idle = idle_range(run.world());
+
+        let Some(invitation) = run.world().invitation() else {
+            return Ok(FigureStep {
+                hold,
+                caption: text.to_owned(),
+                label: t!("figure-next").to_owned(),
+                invited: None,
+                idle,
+            });
         };
 
-        if let Some(invitation) = run.world().invitation() {
-            step.label = emphasis::plain(text);
-            step.caption.clear();
-            step.invited = match invitation.servers[..] {
-                [] => None,
-                [server] => Some(invitation.action.with_target(server)),
-                // The button would act only on the first, whatever its label promises.
-                _ => return Err(t!("figure-several-servers")),
-            };
-        }
-        Ok(step)
+        let invited = match invitation.servers[..] {
+            [] => None,
+            [server] => Some(invitation.action.with_target(server)),
+            // The button would act only on the first server, whatever its label promises.
+            _ => return Err(t!("figure-several-servers")),
+        };
+        Ok(FigureStep {
+            hold,
+            caption: String::new(),
+            label: emphasis::plain(text),
+            invited,
+            idle,
+        })
     }
 }
 
@@ -198,7 +210,8 @@ fn looks_alike(start: &ScenarioWorld, now: &ScenarioWorld) -> bool {
         && start.overwritten_entries().len() == now.overwritten_entries().len()
 }
 
-/// Returns whether every drawn timer has been reset, and every message in flight has a successor.
+/// Returns whether the picture can loop from `now` back without a visible jump: no drawn timer has
+/// been running down since `start`, and at least as many messages are in flight.
 fn has_come_round(start: &ScenarioWorld, now: &ScenarioWorld) -> bool {
     let is_timing_out = start
         .hosts()

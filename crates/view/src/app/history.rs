@@ -40,12 +40,13 @@ pub fn actions_label(actions: &[Action]) -> String {
     let Some(action) = requested.first() else {
         return String::new();
     };
+    // A command that cuts or restores both directions performs one action for each.
     let is_two_way = requested.len() == 2;
     let Some(command) = command_label(action, is_two_way) else {
         return action_label(action);
     };
 
-    // This selector names a side of a partition, not the recipient.
+    // The server in `LeaderNear` only identifies a side of a partition, so the label omits it.
     if let Action::Submit {
         to: Recipient::LeaderNear(_),
         ..
@@ -85,7 +86,8 @@ fn requested_actions(mut actions: &[Action]) -> &[Action] {
     actions
 }
 
-/// Returns the label of the command that performs `action`, or `None` if only the search does.
+/// Returns the label to which the target of `action` is appended, or `None` if the result of
+/// [`action_label`] is shown without a target.
 fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
     let is_all_links = is_two_way && action.selectors()[1] == Some(&Selector::All);
     let name = match action {
@@ -100,7 +102,10 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         Action::Change { change, by: None } => match change {
             MemberChange::Remove(_) => t!("command-remove"),
             MemberChange::AddLearner(_) => t!("command-add-learner"),
-            _ => t!("command-members"),
+            MemberChange::AddVoter(_)
+            | MemberChange::Replace { .. }
+            | MemberChange::Leave
+            | MemberChange::Quorums(_) => t!("command-members"),
         },
         Action::Wipe(_) => t!("command-wipe"),
         Action::Drop(_) => t!("command-drop"),

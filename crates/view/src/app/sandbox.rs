@@ -27,6 +27,7 @@ const READY: Time = Time(600_000);
 /// It runs Raft as the paper and the course describe it, without PreVote.
 pub fn new_cluster(servers: u64) -> SavedRun {
     let text = format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{SETUP}");
+    // A test checks that the text parses for each of the `CLUSTER_SIZES`.
     let scenario = Scenario::parse(&text).unwrap_or_default();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
@@ -77,7 +78,8 @@ pub fn without_script(run: &Run) -> SavedRun {
                 action: Action::TakeOver,
                 ..
             } => {}
-            // The copy has an operator of its own, which repeats the operator's requests.
+            // The simulated operator, which performs the steps of `add server`, also runs in the
+            // copy. Its actions therefore recur by themselves, like events other than actions.
             EventKind::Acted { action, author, .. } if *author != Author::Operator => {
                 copy.act(event.time, without_names(action, world));
             }
@@ -130,6 +132,7 @@ mod tests {
             assert_eq!(world.hosts().len() as u64, servers);
             assert!(world.leader().is_some() && !world.has_script(), "{servers}");
             for host in world.hosts() {
+                // The leader's no-op entry, and the three writes.
                 assert_eq!(host.committed(), Index(4), "{servers}");
                 assert_eq!(host.store().get("x"), Some("3"), "{servers}");
             }

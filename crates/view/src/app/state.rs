@@ -295,9 +295,9 @@ impl AppState {
         self.lab_states.iter().find(|state| state.tab == tab)
     }
 
-    /// Replaces the state of a lab.
     fn set_lab_state(&mut self, state: LabState) {
         self.lab_states.retain(|other| other.tab != state.tab);
+        // An empty query means the default parameters, which are not stored.
         if !state.query.is_empty() {
             self.lab_states.push(state);
         }
@@ -313,7 +313,8 @@ impl AppState {
     pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut next = self.clone();
 
-        // A link to Build may hold code, which must outlast any key press during the download.
+        // A change discards a pending query, except in Build. That query may hold the user's code,
+        // which must outlast any key press while the tab is still being downloaded.
         let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
         if self.tab != Tab::Build || replaces_link {
             next.pending_lab_query = None;
@@ -328,7 +329,9 @@ impl AppState {
             UiChange::SetMainView(main_view) => next.main_view = main_view,
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => {
-                next.panel.take_if(|panel| *panel == Panel::More);
+                if next.panel == Some(Panel::More) {
+                    next.panel = None;
+                }
                 next.is_menu_dismissed = true;
                 next.explained_event = None;
             }
@@ -419,11 +422,11 @@ impl AppState {
 
     /// Dismisses only the topmost layer of the user interface.
     fn go_back(&mut self) {
-        if self.dialog.take().is_some() || self.partition_side.take().is_some() {
-            return;
-        }
-
-        if self.is_presenting {
+        if self.dialog.is_some() {
+            self.dialog = None;
+        } else if self.partition_side.is_some() {
+            self.partition_side = None;
+        } else if self.is_presenting {
             self.is_presenting = false;
         } else if self.explained_event.is_some() {
             self.explained_event = None;
@@ -507,6 +510,7 @@ mod tests {
         ]);
 
         let plain = after([UiChange::SwitchTab(Tab::Explore)]);
+        // The dialog, the explanation, and then the panel with its selection.
         for _ in 0..3 {
             assert_ne!(state, plain);
             state = state.with_change(&UiChange::Back);

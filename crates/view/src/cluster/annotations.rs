@@ -28,7 +28,6 @@ const OUTLINES: [OutlineStyle; 2] = [
     },
 ];
 
-/// The look of the outline around a group of servers.
 struct OutlineStyle {
     key: &'static str,
     class: &'static str,
@@ -120,6 +119,7 @@ pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
             draw_arrow_label(&mut drawing, layout, route, &arrow.label, &mut taken);
         }
 
+        // A sender that does not exist at this time gets the neutral color of term 0.
         let term = cx
             .world
             .host(arrow.from)

@@ -19,7 +19,6 @@ pub(super) const NEXT_MARK: &str = "M-5-3H5L0 6z";
 
 /// Width below which a truncated command would say nothing.
 const MIN_TRUNCATED_WIDTH: f64 = 32.0;
-/// Height below which a cell has no text.
 const MIN_TEXT_HEIGHT: f64 = MIN_FONT - 1.0;
 /// Height by which an overwritten entry overlaps the cell that replaced it.
 const MIN_OVERLAP: f64 = 2.0;

@@ -1,4 +1,7 @@
 //! Draws each client as a card with its latest request and the result, and the attacker's card.
+//!
+//! [`add_cards`] decides who gets a card and on which side of a partition. [`CardView`] holds what a
+//! card says, and chooses the longest wording that fits when it is drawn.
 
 use std::ops::Range;
 
@@ -11,7 +14,7 @@ use raftworks_sim::{
 
 use super::context::Context;
 use super::geometry::RoundedBox;
-use super::layout::{Card, Layout};
+use super::layout::{CardOwner, Layout};
 use super::text::TextBox;
 use super::{SvgPart, classes};
 use crate::describe::{LabelKind, SHORT_KEY_CHARS, Tone};
@@ -28,15 +31,16 @@ pub(super) fn add_cards(layout: &mut Layout, world: &ScenarioWorld, has_user: bo
         return;
     }
 
-    // The client of the second side is drawn before its first request creates it.
+    // Clients 0 and 1 stand for the two sides of a partition. They may need a card before their
+    // first request has created them.
     for id in 0..world.clients().len().max(2) as u32 {
         if has_own_card(world, id, has_user) {
             let rows = allowed_rows(layout, world, id);
-            layout.add_card(vec![id], rows);
+            layout.add_card(CardOwner::client(id), rows);
         }
     }
     if world.is_attacked() {
-        layout.add_card(Vec::new(), 0..world.hosts().len());
+        layout.add_card(CardOwner::Attacker, 0..world.hosts().len());
     }
     add_shared_cards(layout, world);
 }
@@ -56,18 +60,19 @@ fn add_shared_cards(layout: &mut Layout, world: &ScenarioWorld) {
             .iter()
             .any(|card| rows.contains(&card.row));
         if !side_has_card {
-            layout.add_card(vec![id], rows.clone());
+            layout.add_card(CardOwner::client(id), rows.clone());
         }
 
         // A side of one server may have room for only one card, which is then the user's.
         let shared = layout
             .cards
             .iter_mut()
-            .rfind(|card| rows.contains(&card.row) && !card.clients.is_empty());
+            .rfind(|card| rows.contains(&card.row) && card.owner != CardOwner::Attacker);
         if let Some(card) = shared
-            && !card.clients.contains(&id)
+            && !card.owner.includes(id)
+            && let CardOwner::Clients { others, .. } = &mut card.owner
         {
-            card.clients.push(id);
+            others.push(id);
         }
     }
 }
@@ -92,7 +97,7 @@ fn has_own_card(world: &ScenarioWorld, id: u32, has_user: bool) -> bool {
         return has_user || has_sent || steps.iter().any(|step| is_request(&step.directive));
     }
 
-    // In the sandbox, another client stays only while it has a side or a request of interest.
+    // Where the user sends requests, another client has a card only while it is tied to a server.
     if has_user {
         home_server(world, id).is_some()
     } else {
@@ -135,7 +140,6 @@ fn home_server(world: &ScenarioWorld, id: u32) -> Option<ServerId> {
     }
 }
 
-/// Returns the server that the settings or the pending requests of `client` tie it to.
 fn attached_server(world: &ScenarioWorld, client: &Client) -> Option<ServerId> {
     if let Some(server) = client.settings().colocated_with {
         return Some(server);
@@ -158,21 +162,22 @@ fn attached_server(world: &ScenarioWorld, client: &Client) -> Option<ServerId> {
 
 /// The appearance of a card.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct CardView {
-    /// The client that the card selects, or `None` for the attacker.
-    pub(super) client: Option<u32>,
-    /// The name by which the card calls its owner.
-    name: String,
-    pub(super) class: String,
-    /// The request and its result. The second line may be empty.
-    pub(super) lines: [String; 2],
+pub(super) enum CardView {
+    Attacker,
+    Client {
+        /// The client that a click selects. On a shared card, it is the first.
+        id: u32,
+        class: String,
+        text: CardText,
+    },
 }
 
 impl CardView {
-    pub(super) fn new(cx: &Context<'_>, card: &Card) -> CardView {
-        let Some(&id) = card.clients.first() else {
-            return CardView::attacker();
+    pub(super) fn new(cx: &Context<'_>, owner: &CardOwner) -> CardView {
+        let CardOwner::Clients { first, others } = owner else {
+            return CardView::Attacker;
         };
+        let id = *first;
 
         let client = cx.world.clients().get(id as usize);
         let label = cx
@@ -181,49 +186,22 @@ impl CardView {
         let is_waiting = client.and_then(Client::current).is_some();
         let is_retrying = label.is_some_and(|label| label.kind == LabelKind::ClientRetry);
 
-        // The card lights up for a result, unless the next request has taken its place.
+        // A label lights the card up only while it is current: one about a retry while the client
+        // is waiting, and any other while the client is idle.
         let tone = match label {
             Some(label) if is_waiting == is_retrying => Some(label.tone),
             _ => None,
         };
 
-        // A generated request is of interest only if something has gone wrong.
-        let is_load = client.is_some_and(Client::is_generated)
-            && (card.clients.len() > 1 || cx.world.violations().is_empty());
-        let mut lines = if is_load {
-            [t!("drawing-steady"), t!("drawing-load")].map(str::to_owned)
-        } else {
-            client
-                .filter(|client| is_waiting || has_relevant_result(cx, client))
-                .and_then(|client| request_and_result(cx.world, client))
-                .unwrap_or_default()
+        let is_shared = !others.is_empty();
+        let text = match client {
+            Some(client) => CardText::new(cx, client, is_shared, is_retrying),
+            None => CardText::Name,
         };
-        if is_retrying && client.is_some_and(|client| client.in_flight().len() == 1) {
-            t!("drawing-retries").clone_into(&mut lines[1]);
-        }
-
-        let name = client_name(id);
-        if lines[0].is_empty() {
-            lines[0].clone_from(&name);
-        } else if !is_load {
-            lines[0] = t!("drawing-request", client = name, request = lines[0]);
-        }
-
-        CardView {
-            client: Some(id),
-            name,
+        CardView::Client {
+            id,
             class: card_class(cx, id, tone),
-            lines,
-        }
-    }
-
-    fn attacker() -> CardView {
-        let name = t!("drawing-attacker");
-        CardView {
-            client: None,
-            name: name.to_owned(),
-            class: "attacker refusal".to_owned(),
-            lines: [name.to_owned(), String::new()],
+            text,
         }
     }
 
@@ -231,46 +209,255 @@ impl CardView {
         let mut drawing = Drawing::default();
         area.grown(3.0).draw(&mut drawing, "mark");
         area.draw(&mut drawing, "plate");
-        self.draw_lines(&mut drawing, area);
 
-        let class = self.class.clone();
-        let Some(id) = self.client else {
-            return SvgPart::decorative("attacker", class, drawing);
+        let CardView::Client { id, class, text } = self else {
+            card_line(area, 0.0).draw(&mut drawing, "words", t!("drawing-attacker"));
+            return SvgPart::decorative("attacker", "attacker refusal", drawing);
         };
 
-        let name = if self.lines[0].starts_with(&self.name) {
-            self.lines.join(" ")
-        } else {
-            self.name.clone()
-        };
+        let name = client_name(*id);
+        text.draw(&mut drawing, area, &name);
         SvgPart::button(
             format!("client-{id}"),
-            class,
+            class.clone(),
             drawing,
-            Selection::Client(id),
-            name.trim_end(),
+            Selection::Client(*id),
+            text.accessible_name(&name).trim_end(),
         )
     }
+}
 
-    fn draw_lines(&self, drawing: &mut Drawing, area: RoundedBox) {
-        let line = |dy: f64| {
-            let at = area.center.offset(0.0, dy * area.height);
-            TextBox::centered(at, 0.32 * area.height, area.width - 8.0)
-        };
-        let [request, result] = &self.lines;
-        if result.is_empty() {
-            line(0.0).draw(drawing, "words", request);
-            return;
+/// What a client's card says.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum CardText {
+    /// Only the client's name, because there is no request to report.
+    Name,
+    /// A summary in place of the requests of generated clients.
+    Load { is_retrying: bool },
+    /// The latest request, and what has become of it so far.
+    Request(Request, Outcome),
+    /// The outcome of a request that the client has given up, and no longer remembers.
+    Abandoned(Outcome),
+}
+
+impl CardText {
+    fn new(cx: &Context<'_>, client: &Client, is_shared: bool, is_retrying: bool) -> CardText {
+        // With several requests in flight, the card has no room to say which one is retried.
+        let pending = client.in_flight().len();
+        let is_retrying = is_retrying && pending == 1;
+
+        // A generated request is of interest only after a violation, and on a card of its own.
+        if client.is_generated() && (is_shared || cx.world.violations().is_empty()) {
+            return CardText::Load { is_retrying };
         }
 
-        // A long request needs the room of its owner's name.
-        let request = match request.split_once(": ") {
-            Some((_, bare)) if !line(0.0).fits(request) => bare,
-            _ => request,
-        };
-        line(-0.2).draw(drawing, "words asks", &fit_key(line(0.0), request));
-        line(0.2).draw(drawing, "words", &fit_key(line(0.0), result));
+        if let Some(newest) = client.in_flight().last() {
+            let outcome = if pending > 1 {
+                Outcome::SeveralWaiting(pending)
+            } else if is_retrying {
+                Outcome::Fixed(t!("drawing-retries"))
+            } else if newest.attempts == 0 {
+                Outcome::Fixed(t!("drawing-no-leader"))
+            } else {
+                Outcome::Fixed(t!("drawing-waiting"))
+            };
+            return CardText::Request(Request::new(&newest.invocation), outcome);
+        }
+
+        if client.sequence == 0 || !has_relevant_result(cx, client) {
+            return CardText::Name;
+        }
+        CardText::of_last_ended(cx.world, client)
     }
+
+    fn of_last_ended(world: &ScenarioWorld, client: &Client) -> CardText {
+        // The fate of a write that was sent only once is known even without a response.
+        let side_clients = world.side_clients();
+        let write = side_clients.and_then(|clients| clients.write_of(client.id()));
+        if let Some(write) = write.filter(|write| write.sequence == client.last_ended) {
+            let request = Request::Write {
+                key: write.key.clone(),
+                value: write.value.clone(),
+            };
+            return CardText::Request(request, Outcome::Fixed(fate_text(write)));
+        }
+
+        if let Some((invocation, response)) = client.last_completed()
+            && invocation.sequence() == client.last_ended
+        {
+            let outcome = Outcome::of_response(invocation.key(), response);
+            return CardText::Request(Request::new(invocation), outcome);
+        }
+
+        let is_refused = side_clients
+            .and_then(|clients| clients.refusal)
+            .is_some_and(|refusal| {
+                (refusal.client, refusal.sequence) == (client.id(), client.last_ended)
+            });
+        let words = if is_refused {
+            t!("drawing-refused")
+        } else {
+            t!("drawing-no-result")
+        };
+        CardText::Abandoned(Outcome::Fixed(words))
+    }
+
+    fn draw(&self, drawing: &mut Drawing, area: RoundedBox, name: &str) {
+        let upper = card_line(area, -0.2);
+        let lower = card_line(area, 0.2);
+        match self {
+            CardText::Name => card_line(area, 0.0).draw(drawing, "words", name),
+            CardText::Load { is_retrying } => {
+                let words = if *is_retrying {
+                    t!("drawing-retries")
+                } else {
+                    t!("drawing-load")
+                };
+                upper.draw(drawing, "words asks", t!("drawing-steady"));
+                lower.draw(drawing, "words", words);
+            }
+            CardText::Request(request, outcome) => {
+                upper.draw(drawing, "words asks", &request.fitted_text(upper, name));
+                lower.draw(drawing, "words", &outcome.fitted_text(lower));
+            }
+            CardText::Abandoned(outcome) => {
+                upper.draw(drawing, "words asks", name);
+                lower.draw(drawing, "words", &outcome.fitted_text(lower));
+            }
+        }
+    }
+
+    fn accessible_name(&self, name: &str) -> String {
+        match self {
+            CardText::Name | CardText::Load { .. } => name.to_owned(),
+            CardText::Request(request, outcome) => {
+                [request.named_text(name), outcome.text()].join(" ")
+            }
+            CardText::Abandoned(outcome) => [name, &outcome.text()].join(" "),
+        }
+    }
+}
+
+/// A request as a card shows it. A compare-and-set looks like a plain write.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum Request {
+    Write { key: String, value: String },
+    Read { key: String },
+}
+
+impl Request {
+    fn new(invocation: &Invocation) -> Request {
+        let key = invocation.key().to_owned();
+        if let Invocation::Command(command) = invocation
+            && let CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } =
+                command.kind()
+        {
+            let value = String::from(&**value);
+            return Request::Write { key, value };
+        }
+        Request::Read { key }
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Request::Write { key, value } => [key.as_str(), "=", value].concat(),
+            Request::Read { key } => t!("drawing-reads", key),
+        }
+    }
+
+    fn named_text(&self, name: &str) -> String {
+        t!("drawing-request", client = name, request = self.text())
+    }
+
+    /// Makes room in `line` by dropping the client's `name`, and then by shortening the key.
+    fn fitted_text(&self, line: TextBox, name: &str) -> String {
+        let named = self.named_text(name);
+        if line.fits(&named) {
+            return named;
+        }
+        let bare = self.text();
+        if line.fits(&bare) {
+            return bare;
+        }
+
+        match self {
+            Request::Write { key, value } => {
+                // A quoted key may have several words, of which the first stays whole.
+                let (kept, rest) = match key.find(' ') {
+                    Some(space) if !key[..space].contains('=') => key.split_at(space + 1),
+                    _ => ("", key.as_str()),
+                };
+                [kept, &short_key(rest), "=", value].concat()
+            }
+            Request::Read { key } if key.contains('=') => t!("drawing-reads", key = short_key(key)),
+            // No value follows the key, so the end of the line can simply be cut off.
+            Request::Read { .. } => bare,
+        }
+    }
+}
+
+/// What has become of a request so far.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum Outcome {
+    /// Words without arguments, such as "succeeded".
+    Fixed(&'static str),
+    /// This many requests of the client are in flight.
+    SeveralWaiting(usize),
+    /// A read has returned `value`.
+    Read { key: String, value: String },
+}
+
+impl Outcome {
+    fn of_response(key: &str, response: &ResponseBody) -> Outcome {
+        match response {
+            ResponseBody::Value { value, .. } => Outcome::of_read(key, value.as_deref()),
+            ResponseBody::Done { outcome, .. } => match outcome {
+                CommandResult::Value { value } => Outcome::of_read(key, value.as_deref()),
+                CommandResult::Done => Outcome::Fixed(t!("drawing-succeeded")),
+                CommandResult::Mismatch { .. } => Outcome::Fixed(t!("drawing-mismatch")),
+                CommandResult::Expired => Outcome::Fixed(t!("drawing-no-result")),
+            },
+            ResponseBody::NotLeader { .. }
+            | ResponseBody::Overwritten
+            | ResponseBody::Busy
+            | ResponseBody::Failed => Outcome::Fixed(t!("label-failed")),
+        }
+    }
+
+    fn of_read(key: &str, value: Option<&str>) -> Outcome {
+        match value {
+            Some(value) => Outcome::Read {
+                key: key.to_owned(),
+                value: value.to_owned(),
+            },
+            None => Outcome::Fixed(t!("drawing-read-unset")),
+        }
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Outcome::Fixed(words) => (*words).to_owned(),
+            Outcome::SeveralWaiting(count) => t!("drawing-several-waiting", count),
+            Outcome::Read { key, value } => t!("drawing-read-result", key, value),
+        }
+    }
+
+    /// Shortens the key of a read if `line` would otherwise cut off its value.
+    fn fitted_text(&self, line: TextBox) -> String {
+        let text = self.text();
+        if let Outcome::Read { key, value } = self
+            && !line.fits(&text)
+        {
+            return t!("drawing-read-result", key = short_key(key), value);
+        }
+        text
+    }
+}
+
+/// Returns the line that is `dy` card heights below the middle of the card.
+fn card_line(area: RoundedBox, dy: f64) -> TextBox {
+    let at = area.center.offset(0.0, dy * area.height);
+    TextBox::centered(at, 0.32 * area.height, area.width - 8.0)
 }
 
 /// Returns the CSS classes of a client's card. With a `tone`, the card gets the term color of the
@@ -293,15 +480,11 @@ fn card_class(cx: &Context<'_>, id: u32, tone: Option<Tone>) -> String {
     classes(&["client", &term_class(color)], &states)
 }
 
-/// Shortens the key of a text such as "got balance=10" as a cell does, if `line` would cut the value.
-fn fit_key(line: TextBox, text: &str) -> String {
-    match text.split_once('=') {
-        Some((head, value)) if !line.fits(text) => {
-            let (verb, key) = head.split_at(head.find(' ').map_or(0, |space| space + 1));
-            [verb, &shorten(key, SHORT_KEY_CHARS), "=", value].concat()
-        }
-        _ => text.to_owned(),
-    }
+/// Shortens `key` to its initial and an ellipsis. A quoted key may contain `=`, and is then kept
+/// from there on.
+fn short_key(key: &str) -> String {
+    let (head, tail) = key.split_at(key.find('=').unwrap_or(key.len()));
+    shorten(head, SHORT_KEY_CHARS) + tail
 }
 
 fn client_name(client: u32) -> String {
@@ -318,7 +501,8 @@ fn has_relevant_result(cx: &Context<'_>, client: &Client) -> bool {
         return client.sequence > cx.options.setup_requests;
     }
 
-    // The other side's card returns with each partition. An old result would seem to be a new one.
+    // Where the user sends requests, this card reappears with each partition. A result from before
+    // the current partition would then seem to be new.
     let partitioned_in = cx
         .world
         .side_clients()
@@ -329,86 +513,6 @@ fn has_relevant_result(cx: &Context<'_>, client: &Client) -> bool {
         .get_by_sequence(client.id(), client.last_ended);
     let ended_in = record.and_then(|record| Some(record.ended()?.event));
     !cx.options.has_user_client || ended_in >= partitioned_in
-}
-
-/// Describes the latest request of `client`, and what has become of it.
-fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String; 2]> {
-    if let Some(newest) = client.in_flight().last() {
-        let state = match client.in_flight().len() {
-            1 if newest.attempts == 0 => t!("drawing-no-leader").to_owned(),
-            1 => t!("drawing-waiting").to_owned(),
-            count => t!("drawing-several-waiting", count),
-        };
-        return Some([request_text(&newest.invocation), state]);
-    }
-    if client.sequence == 0 {
-        return None;
-    }
-
-    let side_clients = world.side_clients();
-    let write = side_clients.and_then(|clients| clients.write_of(client.id()));
-    if let Some(write) = write.filter(|write| write.sequence == client.last_ended) {
-        return Some([
-            [&write.key, "=", &write.value].concat(),
-            fate_text(write).to_owned(),
-        ]);
-    }
-
-    if let Some((invocation, response)) = client.last_completed()
-        && invocation.sequence() == client.last_ended
-    {
-        return Some([
-            request_text(invocation),
-            result_text(invocation.key(), response),
-        ]);
-    }
-
-    // The client has given the request up, and no longer knows what it was.
-    let is_refused = side_clients
-        .and_then(|clients| clients.refusal)
-        .is_some_and(|refusal| {
-            (refusal.client, refusal.sequence) == (client.id(), client.last_ended)
-        });
-    let result = if is_refused {
-        t!("drawing-refused")
-    } else {
-        t!("drawing-no-result")
-    };
-    Some([String::new(), result.to_owned()])
-}
-
-fn request_text(invocation: &Invocation) -> String {
-    let key = invocation.key();
-    if let Invocation::Command(command) = invocation
-        && let CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } =
-            command.kind()
-    {
-        return [key, "=", value].concat();
-    }
-    t!("drawing-reads", key)
-}
-
-fn result_text(key: &str, response: &ResponseBody) -> String {
-    match response {
-        ResponseBody::Value { value, .. }
-        | ResponseBody::Done {
-            outcome: CommandResult::Value { value },
-            ..
-        } => match value {
-            Some(value) => t!("drawing-read-result", key, value),
-            None => t!("drawing-read-unset").to_owned(),
-        },
-        ResponseBody::Done {
-            outcome: CommandResult::Mismatch { .. },
-            ..
-        } => t!("drawing-mismatch").to_owned(),
-        ResponseBody::Done {
-            outcome: CommandResult::Done,
-            ..
-        } => t!("drawing-succeeded").to_owned(),
-        ResponseBody::Done { .. } => t!("drawing-no-result").to_owned(),
-        _ => t!("label-failed").to_owned(),
-    }
 }
 
 /// Describes the fate of a write that was sent only once, and is no longer pending.

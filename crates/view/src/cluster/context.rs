@@ -27,7 +27,6 @@ impl Context<'_> {
         self.world.details().contains(detail)
     }
 
-    /// Returns whether the scenario shows logs, and any server reports one.
     pub(super) fn shows_logs(&self) -> bool {
         self.shows(Details::LOGS)
             && self
@@ -67,7 +66,8 @@ impl Context<'_> {
             .filter(|host| host.is_up() && host.node().is_leader())
     }
 
-    /// Returns the term whose color stands for `term`. Elections that only repeat are gray.
+    /// Returns the term whose color stands for `term`. That is term 0, which is gray, for an election
+    /// that only repeats earlier ones.
     pub(super) fn color(&self, term: Term) -> Term {
         if self.pacer.is_gray(term) {
             Term(0)
@@ -76,7 +76,6 @@ impl Context<'_> {
         }
     }
 
-    /// Returns the label that the pacer shows at a server or client.
     pub(super) fn label(&self, at: Address) -> Option<ShownLabel<'_>> {
         self.pacer.labels().find(|shown| shown.label.at == at)
     }

@@ -83,7 +83,6 @@ impl Span {
         Span { start, end }
     }
 
-    /// Returns the position that is `fraction` of the way from the start to the end.
     pub(super) fn at(self, fraction: f64) -> f64 {
         self.start + (self.end - self.start) * fraction
     }

@@ -19,7 +19,8 @@ use crate::markup::svg::Point;
 
 /// The radius of a server's timer ring, relative to that of the server.
 pub(super) const TIMER_RADIUS: f64 = 1.17;
-/// The radius that other elements keep clear of, likewise. It includes the timer ring.
+/// The radius that other elements keep clear of, relative to that of the server. It includes the
+/// timer ring.
 const OUTER_RADIUS: f64 = 1.22;
 
 /// The smallest width and height that are laid out. A smaller viewport crops the picture.
@@ -82,13 +83,37 @@ pub struct Viewport {
 /// The box of a participant that is not a server.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Card {
-    /// The clients that share the card. The attacker's card has none.
-    pub(super) clients: Vec<u32>,
+    pub(super) owner: CardOwner,
     pub(super) row: usize,
     pub(super) area: RoundedBox,
 }
 
-/// The left or the right half of the network.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum CardOwner {
+    /// The client that the card was added for, and the generated clients that share it.
+    Clients {
+        first: u32,
+        others: Vec<u32>,
+    },
+    Attacker,
+}
+
+impl CardOwner {
+    pub(super) fn client(id: u32) -> CardOwner {
+        CardOwner::Clients {
+            first: id,
+            others: Vec::new(),
+        }
+    }
+
+    pub(super) fn includes(&self, id: u32) -> bool {
+        match self {
+            CardOwner::Clients { first, others } => *first == id || others.contains(&id),
+            CardOwner::Attacker => false,
+        }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Half {
     Left,
@@ -155,6 +180,7 @@ impl Layout {
             .max(MIN_NETWORK_SHARE * width)
             .round();
 
+        // The sizes of the servers and the cells depend on the way of seating, which fills them in.
         let mut layout = Layout {
             width,
             height,
@@ -175,7 +201,6 @@ impl Layout {
         layout
     }
 
-    /// Sizes the rows and the servers, and seats each server in its own row.
     fn seat_in_lanes(&mut self, count: usize) {
         let lane_gap = (0.1 * self.pitch - 2.6).clamp(1.5, 5.0);
         self.lane_height = (self.pitch - lane_gap).min(MAX_LANE_EMS * self.font);
@@ -201,7 +226,6 @@ impl Layout {
         }
     }
 
-    /// Sizes the rows and the servers, and seats the servers on an ellipse beside the rows.
     fn seat_in_ring(&mut self, count: usize) {
         self.font = (0.6 * self.pitch)
             .min(self.width / 66.0)
@@ -239,8 +263,8 @@ impl Layout {
             .collect();
     }
 
-    /// Gives `clients` a card in one of `rows`, if there is room.
-    pub(super) fn add_card(&mut self, clients: Vec<u32>, rows: Range<usize>) {
+    /// Gives `owner` a card in one of `rows`, if there is room.
+    pub(super) fn add_card(&mut self, owner: CardOwner, rows: Range<usize>) {
         let last = self.seats.len() - 1;
         let card = self.card_box();
         let left = 1.5 * self.margin + card.width / 2.0;
@@ -252,7 +276,7 @@ impl Layout {
             for row in preferred_rows.filter(|row| rows.contains(row)) {
                 let area = card.at(point(x, self.card_y(row, card.height)));
                 if self.obstacles().all(|other| area.gap(other) >= 1.0) {
-                    self.cards.push(Card { clients, row, area });
+                    self.cards.push(Card { owner, row, area });
                     return;
                 }
             }
@@ -264,11 +288,14 @@ impl Layout {
     fn card_y(&self, row: usize, card_height: f64) -> f64 {
         let last = self.seats.len() - 1;
         let slack = (self.lane_height - card_height) / 2.0;
-        match row {
-            _ if last == 0 => self.row_y(row),
-            0 => self.row_y(row) - slack,
-            _ if row == last => self.row_y(row) + slack,
-            _ => self.seats[row].y,
+        if last == 0 {
+            self.row_y(row)
+        } else if row == 0 {
+            self.row_y(row) - slack
+        } else if row == last {
+            self.row_y(row) + slack
+        } else {
+            self.seats[row].y
         }
     }
 
@@ -399,10 +426,7 @@ impl Layout {
                 exists.then(|| (self.server(id), self.seating.row(id)))
             }
             Address::Client(id) => {
-                let card = self
-                    .cards
-                    .iter()
-                    .find(|card| card.clients.contains(&id.0))?;
+                let card = self.cards.iter().find(|card| card.owner.includes(id.0))?;
                 Some((card.area, card.row))
             }
         }

@@ -55,7 +55,6 @@ fn sample(class: &str, draw: &dyn Fn(&mut Drawing)) -> SvgPart {
     SvgPart::decorative("", class, drawing)
 }
 
-/// Returns a server without badges or a tag.
 fn server(class: &str, role: Option<Role>) -> ServerView {
     ServerView {
         id: ServerId(1),
@@ -185,7 +184,6 @@ fn messages() -> Vec<LegendEntry> {
     ]
 }
 
-/// Draws a link with these faults in its two directions.
 fn link(faults: [Faults; 2]) -> SvgPart {
     let view = LinkView {
         ends: (ServerId(1), ServerId(2)),

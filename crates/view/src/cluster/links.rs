@@ -67,8 +67,7 @@ impl Faults {
     }
 }
 
-/// One of the [`Faults`].
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum FaultKind {
     Cut,
     Clogged,
@@ -78,7 +77,6 @@ enum FaultKind {
 }
 
 impl FaultKind {
-    /// All kinds, from the most serious to the least.
     const BY_SEVERITY: [FaultKind; 5] = [
         FaultKind::Cut,
         FaultKind::Clogged,
@@ -136,10 +134,11 @@ pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
 pub(super) enum Emphasis {
     /// A wall shows that the link is cut.
     Walled,
+    /// Nothing draws attention to the link.
     Idle,
-    /// A follower hears from its leader over the link.
+    /// A follower hears from its leader over the link, or the scenario is a challenge.
     Used,
-    /// The caption is about links, or one of the ends is selected.
+    /// The caption is about links, or the selected server or link shares an end with this one.
     Offered,
     Selected,
 }
@@ -227,39 +226,47 @@ impl LinkView {
         layout.link(a, b)
     }
 
-    /// Describes the faults, from the most serious to the least. Where the directions differ,
-    /// names the worse one.
-    fn fault_texts(&self) -> Vec<String> {
+    /// Describes one kind of fault, if the link has it. Where the directions differ, names the worse.
+    fn fault_text(&self, kind: FaultKind) -> Option<String> {
         let (a, b) = self.ends;
-        let mut texts = Vec::new();
-        for kind in FaultKind::BY_SEVERITY {
-            let [forward, reverse] = self.faults.map(|faults| kind.amount(faults));
-            match forward.cmp(&reverse) {
-                Ordering::Equal if forward == 0 => {}
-                Ordering::Equal => texts.push(kind.describe(forward)),
-                Ordering::Greater => texts.push(format!("S{a}→S{b} {}", kind.describe(forward))),
-                Ordering::Less => texts.push(format!("S{b}→S{a} {}", kind.describe(reverse))),
-            }
+        let [forward, reverse] = self.faults.map(|faults| kind.amount(faults));
+        match forward.cmp(&reverse) {
+            Ordering::Equal if forward == 0 => None,
+            Ordering::Equal => Some(kind.describe(forward)),
+            Ordering::Greater => Some(format!("S{a}→S{b} {}", kind.describe(forward))),
+            Ordering::Less => Some(format!("S{b}→S{a} {}", kind.describe(reverse))),
         }
-        texts
+    }
+
+    fn worst_fault_text(&self) -> Option<String> {
+        FaultKind::BY_SEVERITY
+            .into_iter()
+            .find_map(|kind| self.fault_text(kind))
     }
 
     fn accessible_name(&self) -> String {
         let (a, b) = self.ends;
-        let mut states = self.fault_texts();
+        let connection = match self.faults.map(|faults| faults.is_cut) {
+            [false, false] => t!("cluster-open").to_owned(),
+            [true, true] => t!("cluster-cut-both-ways").to_owned(),
+            [true, false] => t!("cluster-cut-one-way", from = a, to = b),
+            [false, true] => t!("cluster-cut-one-way", from = b, to = a),
+        };
 
-        // A cut is the most serious fault, so its text is the first.
-        match self.faults.map(|faults| faults.is_cut) {
-            [false, false] => states.insert(0, t!("cluster-open").to_owned()),
-            [true, true] => t!("cluster-cut-both-ways").clone_into(&mut states[0]),
-            [true, false] => states[0] = t!("cluster-cut-one-way", from = a, to = b),
-            [false, true] => states[0] = t!("cluster-cut-one-way", from = b, to = a),
+        let mut states = vec![connection];
+        for kind in FaultKind::BY_SEVERITY {
+            if kind != FaultKind::Cut
+                && let Some(text) = self.fault_text(kind)
+            {
+                states.push(text);
+            }
         }
         t!("cluster-link", a, b, state = states.join(", "))
     }
 
     /// Draws the link along `route`, between the servers at its `ends`.
     pub(super) fn draw(&self, route: Route, ends: [RoundedBox; 2], font: f64) -> SvgPart {
+        // A link through a wall is drawn without faults, because the wall shows the cut.
         let [forward, reverse] = if self.shows_fault() {
             self.faults
         } else {
@@ -340,7 +347,7 @@ fn wave(line: Route, font: f64) -> String {
 pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPart> {
     let layout = cx.layout;
 
-    // The sender's lane names a one-way cut, where no message covers it.
+    // A one-way cut needs no label here, because the sender's status line names it.
     let faulty: Vec<&LinkView> = links
         .iter()
         .filter(|link| link.shows_fault() && !link.is_one_way())
@@ -364,7 +371,9 @@ pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPa
             continue;
         }
 
-        let words = link.fault_texts().swap_remove(0);
+        let Some(words) = link.worst_fault_text() else {
+            continue;
+        };
         let width = text::width(&words, size) + 0.8 * size;
         let plate = RoundedBox::new(ORIGIN, width, 1.4 * size, 3.0);
         if let Some(plate) = free_place(plate, link.route(layout), &taken, layout.status_left) {

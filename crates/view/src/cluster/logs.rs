@@ -138,7 +138,6 @@ impl LogView {
         part
     }
 
-    /// Draws the selected leader's marks, and the words for a log that ends before the window.
     fn draw_annotations(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
         for (column, slot) in self.slots.iter().enumerate() {
             if let Some(mark) = slot.mark {
@@ -217,7 +216,6 @@ impl LogView {
     }
 }
 
-/// Returns the slots of `host` that are in the window, with the entries that were overwritten there.
 fn slots(cx: &Context<'_>, window: LogWindow, host: &Host) -> Vec<Slot> {
     let log = host.node().log();
     let mut slots: Vec<Slot> = window
@@ -250,6 +248,7 @@ fn hidden_terms(window: LogWindow, host: &Host, slots: &[Slot]) -> [Option<Term>
         after += 1;
     }
 
+    // The term of a compacted entry is unknown. It is drawn in the gray of term 0.
     let term_at = |index| {
         (1..=last_index)
             .contains(&index)

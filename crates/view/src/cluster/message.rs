@@ -97,7 +97,6 @@ impl MessageShape {
         }
     }
 
-    /// Draws `cells` side by side in `body`, with a stack and a count if there are `more`.
     fn draw_cells(
         &self,
         drawing: &mut Drawing,

@@ -15,7 +15,7 @@ use super::client::{CardView, add_cards};
 use super::context::Context;
 use super::flight::{self, Flight};
 use super::geometry::{RoundedBox, Route, point};
-use super::layout::Layout;
+use super::layout::{CardOwner, Layout};
 use super::links::{self, Emphasis, LinkView};
 use super::logs::{self, LogView};
 use super::server::{self, ServerView};
@@ -40,25 +40,50 @@ const HIDDEN_LINK_PENALTY: f64 = 1.5;
 /// Draws the cluster view. It remembers the seats, the window on the logs and the parts.
 #[derive(Default)]
 pub struct Painter {
+    /// The scenario that the other fields belong to. They are reset when it changes.
     scenario: Option<Arc<Scenario>>,
     viewport: Viewport,
     pub(super) layout: Rc<Layout>,
     pub(super) window: LogWindow,
+    /// The messages in the picture. `items` refers to them by index, so both are rebuilt together.
     pub(super) flights: Vec<Flight>,
-    /// The layout that the servers are moving away from, and the screen time at which they set out.
-    reseating: Option<(Rc<Layout>, f64)>,
+    reseating: Option<Reseating>,
     timers: ElectionTimers,
-    /// The pacer's revision and the number of events that the parts show, unless they are
-    /// known to be outdated.
-    painted: Option<(u64, u64)>,
+    /// The state that `items` shows. `None` before the first paint, and after the logs are scrolled.
+    painted: Option<Version>,
+    /// The parts from back to front, all drawn for `layout`.
     items: Vec<Item>,
     /// During a repaint, the items from last time that may still be reused, in reverse order.
     reusable: Vec<Item>,
 }
 
+/// A move of the servers to new seats that is in progress.
+struct Reseating {
+    from: Rc<Layout>,
+    /// The screen time at which the servers set out.
+    since_ms: f64,
+}
+
+/// Tells apart the states of one run that need different parts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Version {
+    pacer_revision: u64,
+    events: u64,
+}
+
+impl Version {
+    fn of(world: &ScenarioWorld, pacer: &Pacer) -> Version {
+        Version {
+            pacer_revision: pacer.revision(),
+            events: world.events(),
+        }
+    }
+}
+
 /// A part, the description from which it was drawn, and the way in which it moves.
 struct Item {
     part: Rc<SvgPart>,
+    /// `None` if the part is not reused by comparing views.
     view: Option<View>,
     motion: Motion,
 }
@@ -80,7 +105,9 @@ enum View {
 #[derive(Clone, Copy)]
 enum Motion {
     Fixed,
+    /// The part slides with a server to its new seat.
     Seat(ServerId),
+    /// The part slides vertically, with a server's lane.
     Row(ServerId),
     Timer(ServerId),
     /// The message of the flight at this index.
@@ -141,7 +168,7 @@ impl Painter {
     /// Returns whether the last parts are still right, given that the run and the options are the same.
     pub fn is_current(&self, world: &ScenarioWorld, pacer: &Pacer, viewport: Viewport) -> bool {
         let has_just_settled = self.reseating.is_some() && self.reseating_progress(pacer) >= 1.0;
-        self.painted == Some((pacer.revision(), world.events()))
+        self.painted == Some(Version::of(world, pacer))
             && self.viewport == viewport
             && !has_just_settled
     }
@@ -169,7 +196,7 @@ impl Painter {
         self.window.update(cx);
         self.flights = flight::update(cx, std::mem::take(&mut self.flights));
         self.timers = ElectionTimers::new(world);
-        self.painted = Some((pacer.revision(), world.events()));
+        self.painted = Some(Version::of(world, pacer));
 
         self.reusable = self.items.drain(..).rev().collect();
         self.add_background(cx);
@@ -221,7 +248,10 @@ impl Painter {
             if old != new {
                 // A server that has just joined has no seat to set out from.
                 let can_slide = old.len() == new.len();
-                self.reseating = can_slide.then_some((before, pacer.screen_ms()));
+                self.reseating = can_slide.then_some(Reseating {
+                    from: before,
+                    since_ms: pacer.screen_ms(),
+                });
             }
 
             // A `View` does not include the layout, so it cannot tell that its part is outdated.
@@ -295,12 +325,11 @@ impl Painter {
         }
 
         for card in &cx.layout.cards {
-            let view = View::Card(CardView::new(cx, card), card.area);
+            let view = View::Card(CardView::new(cx, &card.owner), card.area);
             self.add(view, Motion::Fixed);
         }
     }
 
-    /// Adds a server with its timer, its log and its status line.
     fn add_server(&mut self, cx: &Context<'_>, host: &Host, status: &Status) {
         let id = host.id();
         let line = cx
@@ -420,25 +449,28 @@ impl Painter {
 
     /// Returns how far the servers have moved to their new seats, from 0 to 1.
     fn reseating_progress(&self, pacer: &Pacer) -> f64 {
-        match self.reseating {
-            Some((_, since_ms)) if since_ms <= pacer.screen_ms() => {
-                ((pacer.screen_ms() - since_ms) / RESEATING_MS).min(1.0)
-            }
-            _ => 1.0,
+        let Some(Reseating { since_ms, .. }) = self.reseating else {
+            return 1.0;
+        };
+
+        // If the screen time has gone back, the move counts as finished.
+        if since_ms > pacer.screen_ms() {
+            return 1.0;
         }
+        ((pacer.screen_ms() - since_ms) / RESEATING_MS).min(1.0)
     }
 
     /// Returns the pose of something whose `place` depends on the seating. It swerves by `bend`
     /// pixels, so that two servers that swap seats pass each other.
     fn reseated(&self, pacer: &Pacer, bend: f64, place: &dyn Fn(&Layout) -> Point) -> Pose {
-        let Some((before, _)) = &self.reseating else {
+        let Some(reseating) = &self.reseating else {
             return Pose::At(place(&self.layout), 1.0);
         };
 
         // Smoothstep easing: the motion starts and ends at rest.
         let progress = self.reseating_progress(pacer);
         let eased = progress * progress * (3.0 - 2.0 * progress);
-        let way = Route::straight(place(before), place(&self.layout)).bent(bend);
+        let way = Route::straight(place(&reseating.from), place(&self.layout)).bent(bend);
         Pose::At(way.at(eased), 1.0)
     }
 
@@ -449,8 +481,8 @@ impl Painter {
         let links = self.link_targets(at);
         let lanes = self.server_targets(pointer, Layout::lane);
 
-        // Links end at the servers and run under the messages. A body wins if the click is close to
-        // it, and gets a second chance if no link is within reach.
+        // Links end at the servers and run under the messages. A body (a server, card or message)
+        // wins if the click is close to it, and gets a second chance if no link is within reach.
         nearest(&bodies, reach / 2.0)
             .or_else(|| nearest(&links, reach))
             .or_else(|| nearest(&bodies, reach))
@@ -463,7 +495,6 @@ impl Painter {
         nearest(&self.link_targets(at), reach)
     }
 
-    /// Returns the servers, each measured from the box that `area` gives it.
     fn server_targets(
         &self,
         pointer: RoundedBox,
@@ -480,14 +511,13 @@ impl Painter {
             .collect()
     }
 
-    /// Returns the servers, the clients and the messages that are not lost.
     fn body_targets(&self, pacer: &Pacer, pointer: RoundedBox) -> Vec<Target> {
         let mut targets = self.server_targets(pointer, Layout::server);
 
         for card in &self.layout.cards {
-            if let Some(&id) = card.clients.first() {
+            if let CardOwner::Clients { first, .. } = card.owner {
                 targets.push(Target {
-                    selection: Selection::Client(id),
+                    selection: Selection::Client(first),
                     distance: card.area.gap(pointer),
                 });
             }
@@ -554,7 +584,6 @@ impl Painter {
     }
 }
 
-/// Turns every button except the servers into a plain part.
 fn keep_only_server_buttons(parts: &mut [Rc<SvgPart>]) {
     for part in parts {
         if let Some(Control::Select(target)) = part.control
@@ -573,7 +602,6 @@ fn has_news(world: &ScenarioWorld, pacer: &Pacer, messages: &[ShownMessage<'_>])
         || messages.iter().any(|shown| shown.has_words)
 }
 
-/// Returns the selection of the nearest target, if that is within `reach`.
 fn nearest(targets: &[Target], reach: f64) -> Option<Selection> {
     let target = targets
         .iter()

@@ -117,8 +117,6 @@ impl ServerView {
         )
     }
 
-    /// Draws the shape of the role: a hexagon for a leader, a disc with an edge for a candidate, and
-    /// otherwise a plain disc.
     fn draw_body(&self, drawing: &mut Drawing, radius: f64) {
         match self.role {
             Some(Role::Leader) => {

@@ -1,7 +1,7 @@
 //! Composes and draws the status line above a server's log.
 //!
-//! The line states the role and the faults. While the server has a label, the label takes its place,
-//! so that two labels can never collide.
+//! The line states the role and the faults. While the server has a label, such as "refuses: S2’s log
+//! is behind", the label takes the place of the line, so that two labels can never collide.
 
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
@@ -32,9 +32,7 @@ pub(super) struct Status {
     /// The term, unless it is hidden or unknown.
     pub(super) term: Option<Term>,
     pub(super) membership: MemberRole,
-    /// The server's part in a joint configuration.
     pub(super) joint: Option<JointRole>,
-    /// The badge and the description of each fault.
     pub(super) faults: Vec<(Badge, &'static str)>,
     /// The effect of a stuck disk or a one-way cut on the server.
     hindrance: Option<String>,
@@ -232,6 +230,7 @@ fn marked_faults(host: &Host, faults: &[ActiveFault]) -> Vec<(Badge, &'static st
                 ServerFault::Regressed => (Badge::Disk, t!("drawing-forgot")),
                 ServerFault::LogFull => (Badge::Other, t!("drawing-log-full")),
                 ServerFault::Slow => (Badge::Other, t!("drawing-slow")),
+                // At the normal rate, a clock is faulty only because it has been set back.
                 ServerFault::Clock => match host.clock().rate_permille() {
                     ..1_000 => (Badge::Clock, t!("drawing-clock-slow")),
                     1_000 => (Badge::Clock, t!("drawing-clock-set-back")),
@@ -268,8 +267,16 @@ pub(super) struct StatusView {
     /// Whether a label or a leader's progress has taken the place of the role and the term.
     pub(super) displaces_term: bool,
     /// The state machine's value, if it takes the place of the log.
-    value: Option<String>,
+    value: Option<StoreText>,
     has_log: bool,
+}
+
+/// A description of a server's state machine.
+#[derive(Clone, PartialEq, Debug)]
+struct StoreText {
+    text: String,
+    /// Whether the text reads as an assignment, rather than as a note that a key is not set.
+    is_assignment: bool,
 }
 
 impl StatusView {
@@ -277,15 +284,19 @@ impl StatusView {
         let has_log = cx.shows_logs();
         let is_about_values = cx.is_about(CaptionTopic::Values);
         let has_value = (cx.shows(Details::VALUES) || is_about_values) && host.is_up();
-        let mut fact = has_value.then(|| values(cx.world, host));
-        let value = fact.take_if(|_| !has_log && cx.layout.ring.is_none());
+        let store = has_value.then(|| store_text(cx.world, host));
 
-        // A small server has its term in this line, where a value would take its place.
+        // A lane without a log has room for the value. Otherwise the value goes into this line,
+        // unless the caption is about terms and the server is too small to show its own.
         let is_about_term =
             cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;
-        if is_about_term {
-            fact = None;
-        }
+        let (value, fact) = if !has_log && cx.layout.ring.is_none() {
+            (store, None)
+        } else if is_about_term {
+            (None, None)
+        } else {
+            (None, store.map(|store| store.text))
+        };
 
         let progress = progress(cx, host);
         let has_marks = progress.is_some() && cx.selected_leader().is_some();
@@ -430,9 +441,8 @@ impl StatusView {
     }
 }
 
-/// Draws the state machine's value, or the note that it has none, in place of the log.
-fn draw_value(drawing: &mut Drawing, layout: &Layout, value: &str) {
-    let (class, ems) = if value.contains('=') {
+fn draw_value(drawing: &mut Drawing, layout: &Layout, value: &StoreText) {
+    let (class, ems) = if value.is_assignment {
         ("value", 1.6)
     } else {
         ("note", 1.2)
@@ -441,7 +451,7 @@ fn draw_value(drawing: &mut Drawing, layout: &Layout, value: &str) {
 
     let (_, cells_y) = layout.row_lines();
     let at = point(layout.logs_left, cells_y);
-    TextBox::new(Anchor::Start, at, size, layout.logs_width()).draw(drawing, class, value);
+    TextBox::new(Anchor::Start, at, size, layout.logs_width()).draw(drawing, class, &value.text);
 }
 
 /// Returns the label of a server, if it has one. `is_topic` says that the label would hide a fact
@@ -507,6 +517,8 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
         Some(joint) if !layout.is_narrow() => Some(joint.words),
         _ => None,
     };
+
+    // The line has room for one detail, and only if it has no facts.
     let detail = if facts.is_empty() {
         status
             .activity
@@ -520,7 +532,7 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
 
     // The votes imply the role, which leaves room for the term.
     let shows_votes =
-        status.role == Some(Role::Candidate) && status.activity.as_deref() == Some(detail);
+        status.role == Some(Role::Candidate) && status.activity.is_some() && facts.is_empty();
     let role = match term.as_deref() {
         Some(term) if shows_votes => term,
         _ => status.role_text,
@@ -563,7 +575,7 @@ fn progress(cx: &Context<'_>, host: &Host) -> Option<String> {
 
 /// Formats a small state machine as a whole, such as `x=3 y=2`. Of any other, formats the key that
 /// clients used most recently.
-fn values(world: &ScenarioWorld, host: &Host) -> String {
+fn store_text(world: &ScenarioWorld, host: &Host) -> StoreText {
     let store = host.store();
     let pairs: Vec<String> = store
         .values()
@@ -571,7 +583,10 @@ fn values(world: &ScenarioWorld, host: &Host) -> String {
         .map(|(key, value)| format!("{key}={value}"))
         .collect();
     if (2..=MAX_KEYS).contains(&pairs.len()) {
-        return pairs.join(" ");
+        return StoreText {
+            text: pairs.join(" "),
+            is_assignment: true,
+        };
     }
 
     let latest_request = world
@@ -585,15 +600,28 @@ fn values(world: &ScenarioWorld, host: &Host) -> String {
     let key = match (latest_request, store.values().next()) {
         (Some(request), _) => request.key(),
         (None, Some((key, _))) => key,
-        (None, None) => return String::new(),
+        // Nothing has been requested or stored, so there is no key to name.
+        (None, None) => {
+            return StoreText {
+                text: String::new(),
+                is_assignment: false,
+            };
+        }
     };
 
     match store.get(key) {
-        Some(value) => t!(
-            "drawing-value-is",
-            key,
-            value = shorten(value, MAX_VALUE_CHARS)
-        ),
-        None => t!("drawing-no-value", key),
+        Some(value) => StoreText {
+            text: t!(
+                "drawing-value-is",
+                key,
+                value = shorten(value, MAX_VALUE_CHARS)
+            ),
+            is_assignment: true,
+        },
+        None => StoreText {
+            text: t!("drawing-no-value", key),
+            // A quoted key may itself look like an assignment.
+            is_assignment: key.contains('='),
+        },
     }
 }

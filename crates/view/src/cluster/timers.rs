@@ -48,6 +48,8 @@ impl ElectionTimers {
         let now = host.clock().local_time(Time(now_us));
         let left = deadline.0.saturating_sub(now.0) as f64 / self.longest_us as f64;
 
+        // A forced timeout drains a full ring within its notice, or within half the longest timeout
+        // if that is shorter. The ring shows whichever timeout leaves the least.
         self.forced
             .iter()
             .filter(|forced| forced.server == host.id())
@@ -92,12 +94,12 @@ fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
             Schedule::On(_) | Schedule::Now => due.delay_us,
         };
 
-        let position = steps
-            .iter()
-            .position(|step| *step == due)
-            .unwrap_or(steps.len());
+        let Some(position) = steps.iter().position(|step| *step == due) else {
+            continue;
+        };
         let is_future = at > world.now();
         let servers = simultaneous_steps(&steps[position..], is_future)
+            .iter()
             .filter_map(timeout_target)
             .flat_map(|target| world.resolve(target));
         forced.extend(servers.map(|server| ForcedTimeout {
@@ -109,28 +111,27 @@ fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
     forced
 }
 
-/// Returns the first of `steps` and those that follow it at once, up to an invitation, which waits
-/// for the user. If they are in the future, they may include one caption, so that the ring is empty
-/// when it appears. Otherwise they end at a caption, because the current one is about something else.
-fn simultaneous_steps(
-    steps: &[ScenarioStep],
-    is_future: bool,
-) -> impl Iterator<Item = &ScenarioStep> {
+/// Returns the first of `steps` and those that follow it without delay.
+///
+/// They end before an invitation, which waits for the user, and before a caption. If they are in the
+/// future, they run past one caption, so that a ring is already empty when the caption just before
+/// its timeout appears.
+fn simultaneous_steps(steps: &[ScenarioStep], is_future: bool) -> &[ScenarioStep] {
     let max_captions = usize::from(is_future);
     let mut captions = 0;
-    steps
-        .iter()
-        .enumerate()
-        .take_while(move |(position, step)| {
-            if matches!(step.directive, Directive::Say { .. } | Directive::Ask(_)) {
-                captions += 1;
-            }
+    for (position, step) in steps.iter().enumerate() {
+        if matches!(step.directive, Directive::Say { .. } | Directive::Ask(_)) {
+            captions += 1;
+        }
 
-            let is_immediate = step.then && step.when == Schedule::Now && step.delay_us == 0;
-            let is_invitation = matches!(step.directive, Directive::Invite(_));
-            (*position == 0 || is_immediate) && captions <= max_captions && !is_invitation
-        })
-        .map(|(_, step)| step)
+        let is_immediate = step.then && step.when == Schedule::Now && step.delay_us == 0;
+        let is_later = position > 0 && !is_immediate;
+        let is_invitation = matches!(step.directive, Directive::Invite(_));
+        if is_later || is_invitation || captions > max_captions {
+            return &steps[..position];
+        }
+    }
+    steps
 }
 
 fn timeout_target(step: &ScenarioStep) -> Option<&Selector> {
@@ -147,7 +148,7 @@ mod tests {
 
     const SLOW_TIMERS: &str = "servers 3\nelection-timeout 10s..11s\n";
 
-    /// Returns each server's ring in tenths.
+    /// Returns what is left of each server's ring, from 0 (empty) to 10 (full).
     fn rings(world: &ScenarioWorld, now_us: u64) -> Vec<u32> {
         let timers = ElectionTimers::new(world);
         let tenths = |host| (timers.left(host, now_us) * 10.0).round() as u32;
@@ -157,6 +158,7 @@ mod tests {
     #[test]
     fn ring_drains_and_is_empty_for_the_leader() {
         let run = run_of("servers 3\n", 0);
+        // No timeout is longer than 300 ms, so 100 ms take at least three tenths of a ring.
         assert!(rings(run.world(), 100_000)[0] + 3 <= rings(run.world(), 0)[0]);
 
         let run = run_of("servers 3\nat 1ms timeout 1\n", 1_000_000);
@@ -186,6 +188,8 @@ mod tests {
             "{SLOW_TIMERS}at 0s say \"One.\"\nthen say \"Two.\"\nthen say \"Three.\"\nthen timeout 1\n"
         );
         let mut run = run_of(&text, 0);
+
+        // Each caption is one event, so "Two." is on screen after two of them.
         run.seek(2);
         assert!(rings(run.world(), 0)[0] >= 9);
 

@@ -42,9 +42,10 @@ pub(super) struct LogWindow {
 }
 
 impl LogWindow {
-    /// Adapts the window to the current logs and layout.
     pub(super) fn update(&mut self, cx: &Context<'_>) {
         let was_at_end = self.first == self.max_first;
+
+        // These two come first, because `first_at_end_of` and `reveal` depend on them.
         self.has_indexes = cx.shows(Details::INDEXES);
         self.columns = column_count(cx);
 
@@ -62,9 +63,13 @@ impl LogWindow {
             self.max_first = self.max_first.max(next.saturating_sub(self.columns - 1));
         }
 
-        self.is_pinned &= self.max_first > 1;
+        // If the logs fit, there is nothing to scroll.
+        if self.max_first <= 1 {
+            self.is_pinned = false;
+        }
         if !self.is_pinned {
-            // During a repair, the window must not jump to the end between two messages.
+            // While a leader repairs a log, the window looks back at earlier entries. It must not jump
+            // to the end between two messages.
             if was_at_end || !cx.pacer.messages().any(|shown| shown.has_words) {
                 self.first = self.max_first;
             }
@@ -160,7 +165,7 @@ fn indexes_in_question(cx: &Context<'_>) -> Vec<u64> {
         indexes.extend(shown.label.outlined.iter().map(|(_, index)| index.0));
     }
 
-    // While nothing moves, the user reads the caption.
+    // While nothing moves, the user reads the caption, so its indexes override those above.
     if !cx.viewport.is_playing {
         indexes.extend(&cx.mentions.indexes);
     }

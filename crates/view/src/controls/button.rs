@@ -74,6 +74,7 @@ pub fn button_shortcuts() -> Vec<(&'static str, String)> {
         (t!("keys-link"), LINK_BUTTONS),
         (t!("keys-message"), MESSAGE_BUTTONS),
     ] {
+        // Opposites such as Crash and Restart share a shortcut, and are adjacent in the table.
         for group in rows.chunk_by(|row, next| row.shortcut == next.shortcut) {
             let names: Vec<&str> = group.iter().map(|row| (row.name)().name).collect();
             let commands = names.join(t!("keys-or"));
@@ -87,8 +88,11 @@ pub fn button_shortcuts() -> Vec<(&'static str, String)> {
 
 /// The definition of a [`Button`] in the table.
 pub(super) struct ButtonRow {
+    /// The key of the label's message. Without its prefix `command-`, it is the [`Button::key`].
     message: &'static str,
+    /// Looks up `message`. It is a function because a constant cannot read the catalog.
     name: fn() -> CommandName,
+    /// Scenario lines with gaps, separated by semicolons.
     lines: &'static str,
     suffix: &'static str,
     shortcut: &'static str,

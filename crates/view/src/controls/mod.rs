@@ -1,7 +1,8 @@
 //! The controls that act on a selected server, link, message or client, or on the whole cluster.
 //!
 //! A control is a line of the scenario language with a name. For example, "Crash" is
-//! `crash {server}`. Only the common lines have a control, and the user can type all the others.
+//! `crash {server}`, where `{server}` is a *gap* that the selection fills. Only the common lines
+//! have a control, and the user can type all the others.
 //!
 //! - `table`: every control, with its lines.
 //! - `button`, `picker`: the two kinds of control.
@@ -42,7 +43,8 @@ pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> 
     let mut trial = world.clone();
     let mut reason = None;
     for action in actions {
-        match &trial.act(world.now(), action.clone()).kind {
+        let event = trial.act(world.now(), action.clone());
+        match &event.kind {
             EventKind::Acted { skipped: None, .. } => return None,
             EventKind::Acted {
                 skipped: Some(skipped),

@@ -59,9 +59,11 @@ pub fn pickers(world: &ScenarioWorld, selection: Selection) -> Vec<Picker> {
 
 /// The definition of a [`Picker`] in the table.
 pub(super) struct PickerRow {
+    /// The key of the label's message. Without its prefix `picker-`, it is the [`Picker::key`].
     pub(super) message: &'static str,
     pub(super) name: fn() -> CommandName,
     pub(super) purpose: fn() -> &'static str,
+    /// Scenario lines, separated by semicolons. The value of a choice replaces `{}`.
     pub(super) lines: &'static str,
     /// Returns the current value, written like those of the choices, if the target has one.
     pub(super) current: fn(Target<'_>) -> Option<String>,
@@ -71,6 +73,8 @@ pub(super) struct PickerRow {
 /// The definition of a [`Choice`] in the table.
 pub(super) struct ChoiceRow {
     pub(super) label: fn() -> &'static str,
+    /// The value in the scenario language, with gaps. The choice is current if this equals the
+    /// result of [`PickerRow::current`].
     pub(super) value: &'static str,
 }
 

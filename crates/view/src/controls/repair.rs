@@ -30,51 +30,99 @@ pub struct Repair {
 
 /// Returns the buttons for crashed servers, for cut links, and for all faults.
 pub fn repairs(world: &ScenarioWorld) -> [Repair; 3] {
-    let mut restart = Repair::disabled("restart", t!("command-restart"));
-    let mut heal = Repair::disabled("heal", t!("command-reconnect"));
-    let mut all = Repair::disabled("repair", t!("repair-any"));
+    let faults = undoable_faults(world);
+    let restart = restart_button(&faults);
+    let heal = heal_button(world);
+    let all = repair_button(&faults, &heal, &restart);
+    [restart, heal, all]
+}
+
+/// An active fault that can be undone now.
+struct UndoableFault {
+    fault: ActiveFault,
+    actions: Vec<Action>,
+}
+
+fn undoable_faults(world: &ScenarioWorld) -> Vec<UndoableFault> {
+    let mut faults = Vec::new();
+    for fault in active_faults(world) {
+        if let Some(actions) = undo(world, &fault)
+            && refusal(world, &actions).is_none()
+        {
+            faults.push(UndoableFault { fault, actions });
+        }
+    }
+    faults
+}
+
+fn restart_button(faults: &[UndoableFault]) -> Repair {
+    let disabled = Repair::disabled("restart", t!("command-restart"));
+    for UndoableFault { fault, actions } in faults {
+        if let ActiveFault::Servers(ServerFault::Down, servers) = fault {
+            return Repair {
+                object: names(servers),
+                actions: actions.clone(),
+                ..disabled
+            };
+        }
+    }
+    disabled
+}
+
+fn heal_button(world: &ScenarioWorld) -> Repair {
+    let disabled = Repair::disabled("heal", t!("command-reconnect"));
 
     // The active faults omit the links of non-members, but the picture shows them.
-    if world
+    let is_interrupted = world
         .links()
-        .any(|link| link.cut || link.clogged || link.flaps.is_some())
-    {
-        t!("repair-network").clone_into(&mut heal.object);
-        heal.actions.push(Action::Heal);
+        .any(|link| link.cut || link.clogged || link.flaps.is_some());
+    if !is_interrupted {
+        return disabled;
     }
 
-    for fault in active_faults(world) {
-        let Some(actions) = undo(world, &fault) else {
-            continue;
-        };
-        if refusal(world, &actions).is_some() {
-            continue;
-        }
-
-        match &fault {
-            // `heal` already covers these.
-            ActiveFault::Links(LinkFault::Cut | LinkFault::Clogged | LinkFault::Flapping, _) => {}
-            ActiveFault::Servers(ServerFault::Down, servers) => {
-                restart.object = names(servers);
-                restart.actions = actions;
-            }
-            _ => {
-                all.object = if all.actions.is_empty() {
-                    remedy(&fault)
-                } else {
-                    t!("repair-all").to_owned()
-                };
-                all.actions.extend(actions);
-            }
-        }
+    Repair {
+        object: t!("repair-network").to_owned(),
+        actions: vec![Action::Heal],
+        ..disabled
     }
+}
 
+/// Returns the button that undoes the faults without a button of their own, and then does what `heal`
+/// and `restart` do.
+fn repair_button(faults: &[UndoableFault], heal: &Repair, restart: &Repair) -> Repair {
+    let others: Vec<&UndoableFault> = faults
+        .iter()
+        .filter(|undoable| !has_own_button(&undoable.fault))
+        .collect();
+    let heals_or_restarts = !heal.actions.is_empty() || !restart.actions.is_empty();
+    let object = match others[..] {
+        [] if !heals_or_restarts => String::new(),
+        [only] if !heals_or_restarts => remedy(&only.fault),
+        _ => t!("repair-all").to_owned(),
+    };
+
+    let mut actions = Vec::new();
+    for other in others {
+        actions.extend_from_slice(&other.actions);
+    }
+    actions.extend_from_slice(&heal.actions);
     // Servers restart last, once their disks work again.
-    for action in heal.actions.iter().chain(&restart.actions) {
-        t!("repair-all").clone_into(&mut all.object);
-        all.actions.push(action.clone());
+    actions.extend_from_slice(&restart.actions);
+
+    Repair {
+        key: "repair",
+        verb: t!("repair-any"),
+        object,
+        actions,
     }
-    [restart, heal, all]
+}
+
+fn has_own_button(fault: &ActiveFault) -> bool {
+    matches!(
+        fault,
+        ActiveFault::Servers(ServerFault::Down, _)
+            | ActiveFault::Links(LinkFault::Cut | LinkFault::Clogged | LinkFault::Flapping, _)
+    )
 }
 
 impl Repair {
@@ -88,7 +136,8 @@ impl Repair {
     }
 }
 
-/// Returns the second line of Repair if `fault` is the only one. It names a remedy that is not obvious.
+/// Returns the second line of the Repair button if `fault` is the only one: what the fault affects or,
+/// where that would not be obvious, what the button does about it.
 fn remedy(fault: &ActiveFault) -> String {
     match fault {
         ActiveFault::Servers(fault, servers) => match (fault, &servers[..]) {

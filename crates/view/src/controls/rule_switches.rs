@@ -47,6 +47,7 @@ mod tests {
 
     #[test]
     fn every_rule_is_in_one_group() {
+        // The course's rules, and five headings for the others.
         assert_eq!(rules().len(), 6);
         let all = rules().into_iter().flat_map(|(_, group)| group);
         assert_eq!(all.count(), Rule::all().len());

@@ -240,7 +240,7 @@ const OFF_OR_ON: &[ChoiceRow] = choices![
     "choice-on" => "on",
 ];
 
-/// The par of a challenge assumes that links are cut in both directions.
+/// The par of a challenge, its target number of moves, assumes that links are cut in both directions.
 fn allows_one_way_cuts(link: Target<'_>) -> bool {
     !link.world.scenario().is_challenge()
 }

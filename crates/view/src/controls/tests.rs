@@ -97,6 +97,7 @@ fn every_choice_replaces_every_other() {
             assert!(initial.choices[0].is_current, "{initial:?}");
             let mut run = cluster("");
 
+            // Visiting both choices of each ordered pair covers every transition.
             let count = initial.choices.len();
             for index in (0..count * count).flat_map(|pair| [pair / count, pair % count]) {
                 let choice = picker(&run, selection, initial.key).choices.remove(index);
@@ -178,6 +179,7 @@ fn a_learner_can_be_promoted_once_it_has_caught_up() {
         states.push(promote.map(|button| refusal(run.world(), &button.actions).is_none()));
     }
     states.dedup();
+    // The button is absent, then refused, and finally possible.
     assert_eq!(states, [None, Some(false), Some(true)]);
 }
 

@@ -1,4 +1,8 @@
 //! Reads the current value of each picker from the world, in the words of the scenario language.
+//!
+//! A picker compares that text with the values of its choices. A state that no line can express, such
+//! as servers with different settings, is returned as a phrase for the user and matches no choice.
+//! `None` hides the picker.
 
 use raftworks_core::Config;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
@@ -46,6 +50,7 @@ fn slow(normal: DelayDistribution, min_us: u64) -> String {
 }
 
 pub(super) fn disk(target: Target<'_>) -> Option<String> {
+    // Only a server has a disk.
     target.host()?;
     let faults = disk_faults(target);
     if faults.is_empty() {
@@ -153,6 +158,7 @@ pub(super) fn lease(target: Target<'_>) -> Option<String> {
 #[expect(clippy::unnecessary_wraps, reason = "the table needs one signature")]
 pub(super) fn snapshots(target: Target<'_>) -> Option<String> {
     let entries = target.world.settings().options.snapshot_every;
+    // `OrOff` writes 0 as "off".
     Some(OrOff(entries.unwrap_or(0)).to_string())
 }
 

@@ -34,7 +34,8 @@ pub(crate) fn action_sentence(
                 t!("action-all-servers").to_owned()
             }
             (_, Some(group)) => servers(group),
-            _ => String::new(),
+            // The action has no such target, so its text does not use the name.
+            (_, None) => String::new(),
         };
 
     let sides: Vec<String> = groups.iter().map(|group| servers(group)).collect();
@@ -49,7 +50,7 @@ pub(crate) fn action_sentence(
 /// Reports a common fault or repair as an event. Among the steps of a story, the action's own
 /// sentence would read as an instruction.
 pub(super) fn happened(action: &Action, groups: &[Vec<ServerId>]) -> Option<Sentence> {
-    // `all` includes the server at the other end of the links.
+    // In `cut all -> 1`, the group for `all` includes server 1, which must not be named twice.
     let name = |group: &Vec<ServerId>| {
         let mut ids = group.clone();
         ids.retain(|&id| group.len() == 1 || !groups.contains(&vec![id]));
@@ -73,8 +74,8 @@ pub(super) fn happened(action: &Action, groups: &[Vec<ServerId>]) -> Option<Sent
     Some(sentence!("action-from-outside", text))
 }
 
-/// Reports an action that has had an effect, for the history. `is_two_way` says that it concerns
-/// links, and that the opposite direction has changed too.
+/// Reports an action that has had an effect, for the history. `is_two_way` is set for an action on
+/// links whose opposite direction has changed too.
 pub(crate) fn performed_action(
     action: &Action,
     groups: &[Vec<ServerId>],
@@ -213,6 +214,7 @@ pub(super) fn action_text(
         | Action::SetLink { .. }
         | Action::Fault(Fault::Clog { .. } | Fault::Unclog { .. } | Fault::Flap { .. }) => {
             let route = t!("action-route-from", from = first, to = second);
+            // `link_action_text` covers all the actions of this arm.
             link_action_text(action, &route).unwrap_or_default()
         }
         Action::Partition(..) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),

@@ -12,8 +12,8 @@ use super::names::role_name;
 use super::sentence::sentence;
 use crate::t;
 
-/// Ranks a decision by its importance to the user. Decisions of weight 0 are too minor to describe
-/// their event.
+/// Ranks a decision by its importance to the user. An event is described by its heaviest decision,
+/// so only the order of the weights matters. A decision of weight 0 is too minor to be chosen.
 pub(super) fn weight(note: &Note) -> u8 {
     match note {
         Note::FollowerRegressed { .. } => 17,
@@ -57,7 +57,6 @@ pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
     }
 }
 
-/// Describes a decision of `server`, with its reason.
 #[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {

@@ -91,7 +91,8 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::Applied { server } => sentence!("event-applied", server),
         EventKind::ClientActed { .. } => client_acted(event),
         EventKind::Narrated => sentence!("event-narrated"),
-        // A queued write goes to the leader that the client knows by then, whatever its target was.
+        // A write without effects was queued. It will go to the leader that the client knows by
+        // then, so the sentence does not name its target.
         EventKind::Acted {
             action: Action::Write { key, value, .. },
             skipped: None,
@@ -230,7 +231,6 @@ fn raft_sentence(id: MessageId, message: &Message<Command>) -> Sentence {
     }
 }
 
-/// Describes what the server at `to` does with a client's request.
 fn request_sentence(event: &Event, to: Address, invocation: &Invocation) -> Sentence {
     let request = match invocation {
         Invocation::Command(command) => self::command(command),
@@ -265,7 +265,6 @@ fn is_ignored(event: &Event, body: &ResponseBody) -> bool {
     is_result && event.effects.is_empty() && event.sent.is_empty()
 }
 
-/// Describes a response that a client receives.
 fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
     match body {
         ResponseBody::Value { value, applied } => {
@@ -293,6 +292,7 @@ fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
 
 /// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`".
 pub(super) fn with_article(name: &str) -> String {
+    // These are the vowels that the names of Raft's messages start with.
     let article = if name.starts_with(['A', 'I']) {
         t!("event-article-before-vowel")
     } else {
@@ -358,7 +358,7 @@ pub fn address(address: Address) -> String {
 
 /// Names a client at the start of a sentence. Client 0 is the user's.
 pub fn client_name(client: u32) -> String {
-    if client == 0 {
+    if ClientId(client) == ClientId::USER {
         t!("event-your-client").to_owned()
     } else {
         t!("event-client", client)

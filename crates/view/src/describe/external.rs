@@ -42,6 +42,7 @@ pub(super) fn observed_note(server: ServerId, note: &Note) -> Sentence {
         _ => return usual,
     };
 
+    // The restatement in the paper's terms would bring the presumed reason back.
     Sentence {
         text,
         paper: "",
@@ -112,10 +113,13 @@ pub(super) fn observed_delivery(id: MessageId, packet: &Packet, info: MessageInf
 }
 
 fn acknowledgment(id: MessageId, match_index: u64) -> Sentence {
+    // External packets travel only between servers, so the placeholder is never shown.
     let (follower, leader) = id.servers().unwrap_or((ServerId(0), ServerId(0)));
     sentence!("event-acknowledges", follower, leader, match_index)
 }
 
+/// Returns the request that a refusal answers. `reply` must be the kind of a reply to
+/// `RequestVote`, `RequestPreVote` or `AppendEntries`.
 fn request_of(reply: MessageKind) -> MessageKind {
     match reply {
         MessageKind::RequestVoteReply => MessageKind::RequestVote,

@@ -12,6 +12,8 @@ use super::names::message;
 use crate::i18n::{duration, join};
 use crate::t;
 
+const PPM_PER_PERMILLE: u32 = 1_000;
+
 /// Returns the selectors of a fault: its servers, or the two ends of its links.
 pub(super) fn fault_targets(fault: &Fault) -> [Option<&Selector>; 2] {
     match fault {
@@ -51,7 +53,8 @@ pub(super) fn link_action_text(action: &Action, route: &str) -> Option<String> {
     })
 }
 
-/// Describes a fault of `servers`. Faults of single links are left to [`link_action_text`].
+/// Describes a fault of `servers`, of the network's shape or of one message. The text is empty for
+/// a fault of links, which the caller must pass to [`link_action_text`] instead.
 pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String {
     match fault {
         Fault::Clog { .. } | Fault::Unclog { .. } | Fault::Flap { .. } => String::new(),
@@ -87,7 +90,7 @@ pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String 
                 t!(
                     "fault-clock-rate",
                     servers,
-                    rate = Percent(permille * 1_000)
+                    rate = Percent(permille * PPM_PER_PERMILLE)
                 )
             }
             ClockFault::Ahead(us) => t!("fault-clock-ahead", servers, by = duration(us)),

@@ -44,7 +44,7 @@ pub use planned_actions::{
     action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,
 };
 pub use properties::property_meaning;
-pub use rules::{RuleText, fault_text, rule_group, rule_text};
+pub use rules::{FaultText, RuleText, fault_text, rule_group, rule_text};
 pub use sentence::Sentence;
 pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,

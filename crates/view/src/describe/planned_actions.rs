@@ -50,7 +50,8 @@ pub fn planned_step(step: &ScenarioStep) -> String {
 }
 
 /// Returns a short title for actions that are performed together, such as "Crash server 3". A pair
-/// that does the same to both directions of a link is described as one action.
+/// that does the same to both directions of a link is described as one action. Otherwise the first
+/// action gives the title, which is empty if there are no actions.
 pub fn action_title(actions: &[Action]) -> String {
     let both_ways = match actions {
         [there, back, ..] if is_reverse(there, back) => both_ways_text(there),
@@ -61,6 +62,8 @@ pub fn action_title(actions: &[Action]) -> String {
 }
 
 /// Shortens the sentence about an action to the part before its effect, without a final period.
+///
+/// This relies on a convention of the catalogs: a colon or a semicolon introduces the effect.
 pub fn without_effect(sentence: &str) -> &str {
     let action = sentence.split([':', ';']).next().unwrap_or_default();
     action.trim_end_matches('.')
@@ -81,7 +84,7 @@ pub fn is_reverse(there: &Action, back: &Action) -> bool {
     reversed == *back && there != back
 }
 
-/// Describes an action on links together with its reverse. Returns `None` for any other action.
+/// Describes an action on links as affecting both directions: "between S1 and S2".
 fn both_ways_text(action: &Action) -> Option<String> {
     let [from, to] = targets(action);
     let one = selector_text(from?);
@@ -94,16 +97,15 @@ fn both_ways_text(action: &Action) -> Option<String> {
 }
 
 fn planned_text(action: &Action) -> String {
-    let [mut first, second] =
+    // An action's text does not use the name of a target that the action lacks.
+    let [first, second] =
         targets(action).map(|selector| selector.map_or(String::new(), selector_text));
-
-    // These two actions affect servers, but have no selector for them.
-    if *action == Action::AddServer {
-        t!("planned-new-server").clone_into(&mut first);
-    }
-    if *action == Action::Settle {
-        t!("planned-core").clone_into(&mut first);
-    }
+    let first: &str = match action {
+        // These two actions affect servers, but have no selector for them.
+        Action::AddServer => t!("planned-new-server"),
+        Action::Settle => t!("planned-core"),
+        _ => &first,
+    };
 
     let sides: Vec<String> = match action {
         Action::Partition(sides, _) => sides.iter().map(|side| group_text(side)).collect(),

@@ -95,11 +95,23 @@ pub fn rule_text(rule: Rule) -> RuleText {
     }
 }
 
-/// Returns what `server` does wrong without `rule`: a sentence, and a label for the drawing.
-pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
+/// Description of the step in which a server breaks a rule.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct FaultText {
+    /// The step as a counterexample lists it.
+    pub sentence: String,
+    /// A few words to draw next to the server.
+    pub label: &'static str,
+}
+
+/// Returns what `server` does wrong without `rule`.
+pub fn fault_text(rule: Rule, server: ServerId) -> FaultText {
     macro_rules! fault_text {
         ($id:literal) => {
-            (t!($id, server), t!(concat!($id, ".mark")))
+            FaultText {
+                sentence: t!($id, server),
+                label: t!(concat!($id, ".mark")),
+            }
         };
     }
 

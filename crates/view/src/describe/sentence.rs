@@ -5,11 +5,11 @@
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
-    /// The sentence.
+    /// The text shown to the user.
     pub text: String,
-    /// A restatement in the paper's terminology.
+    /// A restatement in the paper's terminology. Empty if there is none.
     pub paper: &'static str,
-    /// The section or figure of the paper.
+    /// The section or figure of the paper. Empty if none applies.
     pub section: &'static str,
 }
 

@@ -11,7 +11,6 @@ use std::ops::Range;
 
 use raftworks_scenario::{Completion, ParseError, Scenario, complete};
 
-/// Maximum number of completions.
 const MAX_COMPLETIONS: usize = 24;
 
 /// The error highlighting for a scenario text.
@@ -19,9 +18,33 @@ const MAX_COMPLETIONS: usize = 24;
 pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
-    /// Each line of the text as `(segment, is_error)` pairs. An error at the end of a line is
-    /// represented by an extra space.
-    pub lines: Vec<Vec<(String, bool)>>,
+    /// The segments of each line. An error at the end of a line is represented by an extra space.
+    pub lines: Vec<Vec<Segment>>,
+}
+
+/// A part of a line that is either underlined as a whole or not at all.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Segment {
+    /// The characters, which may be none.
+    pub text: String,
+    /// Whether this is the token at which the line's first error was found.
+    pub is_error: bool,
+}
+
+impl Segment {
+    fn plain(text: &str) -> Segment {
+        Segment {
+            text: text.to_owned(),
+            is_error: false,
+        }
+    }
+
+    fn error(text: &str) -> Segment {
+        Segment {
+            text: text.to_owned(),
+            is_error: true,
+        }
+    }
 }
 
 /// Parses `text` and returns its error highlighting.
@@ -43,17 +66,17 @@ pub fn editor(text: &str) -> EditorView {
 }
 
 /// Splits the line with this 1-based `number` around the token of its first error, if it has one.
-fn segments(line: &str, number: u32, errors: &[ParseError]) -> Vec<(String, bool)> {
+fn segments(line: &str, number: u32, errors: &[ParseError]) -> Vec<Segment> {
     let Some(error) = errors.iter().find(|error| error.line == number) else {
-        return vec![(line.to_owned(), false)];
+        return vec![Segment::plain(line)];
     };
 
     let Range { start, end } = token_range(line, error.column);
     let marked = if start == end { " " } else { &line[start..end] };
     vec![
-        (line[..start].to_owned(), false),
-        (marked.to_owned(), true),
-        (line[end..].to_owned(), false),
+        Segment::plain(&line[..start]),
+        Segment::error(marked),
+        Segment::plain(&line[end..]),
     ]
 }
 
@@ -121,14 +144,14 @@ mod tests {
     fn error_segments(text: &str) -> Vec<String> {
         let view = editor(text);
         let segments = view.lines.concat();
-        let joined: String = segments.iter().map(|(segment, _)| &**segment).collect();
+        let joined: String = segments.iter().map(|segment| &*segment.text).collect();
         assert_eq!(joined.replace(' ', ""), text.replace([' ', '\n'], ""));
         assert_eq!(view.lines.len(), text.split('\n').count());
 
         segments
             .into_iter()
-            .filter(|(_, marked)| *marked)
-            .map(|(segment, _)| segment)
+            .filter(|segment| segment.is_error)
+            .map(|segment| segment.text)
             .collect()
     }
 
@@ -149,6 +172,7 @@ mod tests {
     fn offsets_are_in_utf16_code_units() {
         let text = "title \"\u{1f600}\"\nabout \"\u{1f600}\" x\n";
         let errors = Scenario::check(text);
+        // The stray `x` is at offset 22, and the first emoji ends at offset 9.
         assert_eq!(error_range_utf16(text, &errors[0]), (22, 23));
         assert_eq!(text_before(text, 9), "title \"\u{1f600}");
         assert_eq!(text_before(text, 0), "");
@@ -159,10 +183,13 @@ mod tests {
     #[test]
     fn completes_the_word_at_the_cursor() {
         let text = "servers 3\nat 1s cr\n";
-        let completions = completions(text, 18);
+        let after_prefix = text.trim_end().len() as u32;
+        let completions = completions(text, after_prefix);
         assert_eq!(completions.words, ["crash"]);
         assert_eq!(completion_suffix(&completions, "crash"), "ash ");
-        let all = super::completions(text, 16).words;
+
+        let before_prefix = text.find("cr").unwrap() as u32;
+        let all = super::completions(text, before_prefix).words;
         assert!(all.len() == MAX_COMPLETIONS, "{all:?}");
     }
 }

@@ -17,12 +17,13 @@ use crate::t;
 #[derive(Default)]
 pub struct ActionReporter(RefCell<Option<LastAction>>);
 
-/// The last action of a run, which the seed and the actions identify.
+/// A cache entry. It is valid for any run with the same `seed` and `actions`.
 struct LastAction {
     seed: u64,
     /// The user's actions, up to and including the last one.
     actions: Vec<RunAction>,
-    /// The [first event](first_event), with the start of the report that it determines.
+    /// The [first event](first_event) of the action, and the start of its report. `None` if the
+    /// action and those simultaneous with it were skipped.
     start: Option<(Event, ReportStart)>,
 }
 
@@ -119,7 +120,11 @@ fn measure(reporter: &ActionReporter, run: &Run, now: Time) -> Option<(String, I
     let prefix = run.actions().get(..=last)?;
 
     let mut cache = reporter.0.borrow_mut();
-    cache.take_if(|cached| cached.seed != run.seed() || cached.actions != prefix);
+    if let Some(cached) = cache.as_ref()
+        && (cached.seed != run.seed() || cached.actions != prefix)
+    {
+        *cache = None;
+    }
     let last_action = cache.get_or_insert_with(|| LastAction::find(run, prefix));
 
     let (event, start) = last_action.start.as_ref()?;
@@ -253,7 +258,6 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     clauses.join("; ")
 }
 
-/// Returns the number of `ids` and their names, unless there are none.
 fn count_and_list(ids: &[ServerId]) -> Option<(usize, String)> {
     (!ids.is_empty()).then(|| (ids.len(), servers(ids)))
 }
@@ -264,6 +268,10 @@ mod tests {
 
     use super::*;
     use crate::run_of;
+
+    /// Position of the downtime among a card's fields. The longest wait follows if there is one,
+    /// and the comparison of the replicas comes last.
+    const DOWNTIME: usize = 0;
 
     fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
         super::action_report(reporter, run, run.world().now())
@@ -294,7 +302,7 @@ mod tests {
         let line = super::report_line(&reporter, &run, now).unwrap();
         assert_eq!(line, "No working leader for 1.800 s so far.");
         let fields = super::action_report(&reporter, &run, now).unwrap().fields;
-        assert_eq!(fields[0].value, "1.800 s so far");
+        assert_eq!(fields[DOWNTIME].value, "1.800 s so far");
         assert_eq!(
             fields[1].value,
             "S1, S2 and S3 are not running and were not compared"
@@ -315,7 +323,7 @@ mod tests {
         let line = report_line(&reporter, &run).unwrap();
         assert!(line.starts_with("A request waited 8"), "{line}");
         assert_eq!(
-            action_report(&reporter, &run).unwrap().fields[0].value,
+            action_report(&reporter, &run).unwrap().fields[DOWNTIME].value,
             "none"
         );
 
@@ -336,7 +344,7 @@ mod tests {
         run.act(Time(3_000_000), parse_action("restart down").unwrap());
         run.seek_time(Time(4_000_000));
         assert_eq!(
-            action_report(&reporter, &run).unwrap().fields[0].value,
+            action_report(&reporter, &run).unwrap().fields[DOWNTIME].value,
             "none"
         );
         assert_eq!(report_line(&reporter, &run), None);
@@ -352,7 +360,10 @@ mod tests {
         run.act(Time(1_000_000), parse_action("crash leader").unwrap());
         run.seek_time(Time(1_050_000));
         let early = action_report(&run).unwrap();
-        assert!(early.fields[0].value.ends_with(" so far"), "{early:?}");
+        assert!(
+            early.fields[DOWNTIME].value.ends_with(" so far"),
+            "{early:?}"
+        );
 
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
@@ -370,7 +381,10 @@ mod tests {
         // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
         run.seek_time(Time(4_000_000));
-        assert_eq!(action_report(&run).unwrap().fields[0], card.fields[0]);
+        assert_eq!(
+            action_report(&run).unwrap().fields[DOWNTIME],
+            card.fields[DOWNTIME]
+        );
     }
 
     #[test]
@@ -399,7 +413,7 @@ mod tests {
         run.act(Time(2_000_000), parse_action("restart 1").unwrap());
         run.seek_time(Time(4_000_000));
         let card = action_report(&ActionReporter::default(), &run).unwrap();
-        let downtime = &card.fields[0].value;
+        let downtime = &card.fields[DOWNTIME].value;
         assert!(downtime.starts_with("1."), "{downtime}");
         assert!(
             downtime.ends_with(" ms of it after this action"),

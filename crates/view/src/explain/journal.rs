@@ -47,10 +47,8 @@ pub fn newest_line(run: &Run) -> Option<String> {
     Some(t!("journal-newest", line = newest.text))
 }
 
-/// Describes the line at `index`, or returns `None` if the history omits it.
+/// Returns `None` for a setup request, and for the second line of a two-way change to a link.
 fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
-    use RequestStage::{NoQuorum, NotLeader, Retried, Sent, Waiting};
-
     let all = journal.lines();
     let line = all.get(index)?;
 
@@ -62,20 +60,13 @@ fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
         .get(index + 1)
         .is_some_and(|next| is_way_back(line, next));
 
-    let mut is_outcome = false;
     if let SignificantEvent::Request {
-        client,
-        request,
-        stage,
+        client, request, ..
     } = &line.event
+        && *client == ClientId::USER
+        && request.sequence() <= setup_requests
     {
-        if *client == ClientId::USER && request.sequence() <= setup_requests {
-            return None;
-        }
-        is_outcome = !matches!(
-            stage,
-            Waiting | Sent(_) | Retried(_) | NoQuorum(_) | NotLeader(_)
-        );
+        return None;
     }
 
     Some(Line {
@@ -83,8 +74,20 @@ fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
         text: capitalize(event_text(&line.event, is_two_way).trim_end_matches('.')),
         time: line.time,
         count: line.count,
-        is_outcome,
+        is_outcome: is_outcome(&line.event),
     })
+}
+
+fn is_outcome(event: &SignificantEvent) -> bool {
+    use RequestStage::{NoQuorum, NotLeader, Retried, Sent, Waiting};
+
+    let SignificantEvent::Request { stage, .. } = event else {
+        return false;
+    };
+    !matches!(
+        stage,
+        Waiting | Sent(_) | Retried(_) | NoQuorum(_) | NotLeader(_)
+    )
 }
 
 /// Returns whether two lines report one change to both directions of a link, at the same time.

@@ -136,67 +136,104 @@ pub fn is_narrated(run: &Run) -> bool {
 /// Returns the caption for the current playhead position.
 pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
     let world = run.world();
-    let last = world.last_event();
-    let mut narration = event_narration(world);
+    // A caption from another source keeps this one's footnote and color.
+    let event = event_narration(world);
+    // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
+    let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
 
-    let is_new_caption = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
-    let is_undisturbed = !user_has_acted(run);
+    if let Some(caption) = world.caption() {
+        if shows_scenario_caption(run, audience, is_stepping) {
+            let (headline, details) = split_caption(world, &caption.text);
+            return Narration {
+                source: CaptionSource::Scenario,
+                headline,
+                details,
+                cue: split_cue(&caption.text).1.to_owned(),
+                ..event
+            };
+        }
+    } else if audience == Audience::Guest && !playhead.playing && !user_has_acted(run) {
+        return with_title(event, world);
+    }
+
+    if world.capabilities().is_some() {
+        if is_stepping && world.last_event().is_some() {
+            return event;
+        }
+        let (headline, details) = observed_status(world);
+        return Narration {
+            source: CaptionSource::Status,
+            headline,
+            details: vec![CaptionPiece::Text(details)],
+            ..event
+        };
+    }
+
     // After a user action, show its effect on the cluster rather than repeating the action.
-    let is_user_action = last.is_some_and(|event| {
+    if is_stepping && !last_event_is_user_action(run) {
+        return event;
+    }
+    with_status(event, run)
+}
+
+fn shows_scenario_caption(run: &Run, audience: Audience, is_stepping: bool) -> bool {
+    let world = run.world();
+    let Some(caption) = world.caption() else {
+        return false;
+    };
+
+    let is_undisturbed = !user_has_acted(run);
+    let prefers_scenario = match audience {
+        Audience::Learner => true,
+        // An invited action is part of the script, so its caption stays.
+        Audience::Guest => is_undisturbed || world.has_script(),
+        Audience::Explorer => false,
+    };
+    let is_new = world
+        .last_event()
+        .is_some_and(|event| matches!(event.kind, EventKind::Narrated));
+    prefers_scenario || is_new || (!is_stepping && !caption.is_takeaway && is_undisturbed)
+}
+
+fn last_event_is_user_action(run: &Run) -> bool {
+    run.world().last_event().is_some_and(|event| {
         run.actions()
             .iter()
             .rev()
             .any(|action| action.number == event.number)
-    });
-    // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
-    let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
-    let prefers_scenario = match audience {
-        Audience::Learner => true,
-        // An invited action is part of the script, so its caption stays.
-        Audience::Guest => is_undisturbed || (world.has_script() && world.caption().is_some()),
-        Audience::Explorer => false,
-    };
-
-    match world.caption() {
-        Some(caption)
-            if prefers_scenario
-                || is_new_caption
-                || (!is_stepping && !caption.is_takeaway && is_undisturbed) =>
-        {
-            narration.source = CaptionSource::Scenario;
-            (narration.headline, narration.details) = split_caption(world, &caption.text);
-            split_cue(&caption.text).1.clone_into(&mut narration.cue);
-        }
-        None if audience == Audience::Guest && !playhead.playing && is_undisturbed => {
-            let scenario = world.scenario();
-            if !scenario.title.is_empty() {
-                narration.source = CaptionSource::Scenario;
-                narration.headline = emphasis::plain(&scenario.title);
-                narration.details =
-                    vec![CaptionPiece::Text(emphasis::plain(&scenario.description))];
-            }
-        }
-        _ if world.capabilities().is_some() && (!is_stepping || last.is_none()) => {
-            let (headline, details) = observed_status(world);
-            narration.source = CaptionSource::Status;
-            narration.headline = headline;
-            narration.details = vec![CaptionPiece::Text(details)];
-        }
-        _ if world.capabilities().is_none() && (!is_stepping || is_user_action) => {
-            let status = cluster_status(world);
-            narration.source = CaptionSource::Status;
-            narration.headline = status.headline;
-            if !status.reason.is_empty() {
-                narration.details = vec![CaptionPiece::Text(status.reason)];
-            }
-            narration.newest_line = newest_line(run);
-        }
-        _ => {}
-    }
-    narration
+    })
 }
 
-/// Returns the caption that describes the last event.
+/// Replaces the text of `event` with the scenario's title and description, if it has a title.
+fn with_title(event: Narration, world: &ScenarioWorld) -> Narration {
+    let scenario = world.scenario();
+    if scenario.title.is_empty() {
+        return event;
+    }
+    Narration {
+        source: CaptionSource::Scenario,
+        headline: emphasis::plain(&scenario.title),
+        details: vec![CaptionPiece::Text(emphasis::plain(&scenario.description))],
+        ..event
+    }
+}
+
+fn with_status(event: Narration, run: &Run) -> Narration {
+    let status = cluster_status(run.world());
+    let details = if status.reason.is_empty() {
+        Vec::new()
+    } else {
+        vec![CaptionPiece::Text(status.reason)]
+    };
+    Narration {
+        source: CaptionSource::Status,
+        headline: status.headline,
+        details,
+        newest_line: newest_line(run),
+        ..event
+    }
+}
+
 fn event_narration(world: &ScenarioWorld) -> Narration {
     let sentence = describe::last_event_sentence(world);
 
@@ -403,6 +440,7 @@ mod tests {
 
     #[test]
     fn reading_time_depends_on_word_count() {
+        // One second to start with, and 250 ms for each word.
         assert!((reading_ms("Three small words") - 1_750.0).abs() < 1e-9);
     }
 }

@@ -17,6 +17,8 @@ const MAX_STORY_MS: f64 = 30_000.0;
 const MAX_STARTS: usize = 20;
 /// Maximum virtual time that a story's timeline shows after its violation.
 const MAX_AFTERMATH_US: u64 = 50_000;
+/// Minimum ratio of the time before a violation to the time shown after it.
+const MIN_LEAD_UP_RATIO: u64 = 5;
 
 /// A scenario, and the part of it to play.
 #[derive(Clone, Debug)]
@@ -67,7 +69,8 @@ impl RuleStory {
 
             // End soon after a violation. The rest would only take up space on the timeline.
             if !run.world().violations().is_empty() {
-                let end_us = time.0 + (time.0 / 5).min(MAX_AFTERMATH_US);
+                let end_us = time.0 + (time.0 / MIN_LEAD_UP_RATIO).min(MAX_AFTERMATH_US);
+                // Round up to a whole millisecond that lies strictly after the violation.
                 scenario.until = Time((end_us + 1).next_multiple_of(1_000));
                 scenario.expectations.clear();
             }
@@ -119,8 +122,8 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
     is_same.then_some((rule, example))
 }
 
-/// Returns the earliest start from which `run` reaches `stop` in time: the beginning, or else the
-/// microsecond before a scripted action.
+/// Returns the earliest start from which playback reaches `stop` within [`MAX_STORY_MS`]: the
+/// beginning, or else the microsecond before a scripted action. Moves the playhead of `run`.
 fn find_start(run: &mut Run, stop: Stop) -> Time {
     let mut starts = vec![Time(0)];
     run.seek(0);
@@ -131,22 +134,25 @@ fn find_start(run: &mut Run, stop: Stop) -> Time {
     }
     starts.dedup();
 
-    starts
-        .into_iter()
-        .take(MAX_STARTS)
-        .find(|&start| plays_in_time(run, start, stop))
-        .unwrap_or(Time(0))
+    for start in starts.into_iter().take(MAX_STARTS) {
+        let progress = play(run, start, stop);
+        if progress == Progress::Stopped {
+            return start;
+        }
+    }
+    // None of these starts is late enough, so the story plays in full.
+    Time(0)
 }
 
-/// Returns whether playback from `start` reaches `stop` within [`MAX_STORY_MS`].
-fn plays_in_time(run: &mut Run, start: Time, stop: Stop) -> bool {
+/// Plays `run` from `start` until `stop` or for at most [`MAX_STORY_MS`].
+fn play(run: &mut Run, start: Time, stop: Stop) -> Progress {
     run.seek_time(start);
     let mut pacer = Pacer::at(run, start);
     let mut left_ms = MAX_STORY_MS;
     loop {
         let progress = pacer.advance(run, &mut left_ms, Plan::to(stop));
         if !progress.can_continue() {
-            return progress == Progress::Stopped;
+            return progress;
         }
     }
 }

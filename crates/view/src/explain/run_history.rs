@@ -106,7 +106,8 @@ impl RunHistory {
     /// Records the state of `world`. Call this before the first event and after every event.
     pub fn observe(&mut self, world: &ScenarioWorld) {
         self.observe_conditions(world);
-        // A single voter campaigns and wins in one event.
+        // A single voter campaigns and wins in one event. Its election must be recorded before its
+        // tenure, which ends the series.
         self.observe_elections(world);
         self.observe_leaders(world);
         self.observe_snapshots(world);
@@ -173,7 +174,11 @@ impl RunHistory {
             let term = host.node().term();
             if !host.is_up() || !matches!(host.node().role(), Role::Candidate | Role::Leader) {
                 self.candidacies.remove(&host.id());
-            } else if self.candidacies.insert(host.id(), term) != Some(term) {
+                continue;
+            }
+
+            let previous_term = self.candidacies.insert(host.id(), term);
+            if previous_term != Some(term) {
                 self.extend_series(host.id(), world.now()).elections += 1;
             }
         }
@@ -236,7 +241,8 @@ impl RunHistory {
 impl Conditions {
     fn new(world: &ScenarioWorld) -> Conditions {
         let mut faults = active_faults(world);
-        // These statements rely on the rules and the internal state of our core.
+        // Obstacles, full logs and removals are derived from the rules and the internal state of
+        // our core, so they are left out for another implementation.
         let obstacles = if world.capabilities().is_none() {
             obstacles(world, &faults)
         } else {

@@ -80,8 +80,8 @@ fn server(world: &ScenarioWorld, host: &Host, now: Time) -> Vec<String> {
     sentences
 }
 
-/// Returns the parts of the cluster's status that say what a fault has led to, because the panel
-/// covers that status.
+/// Returns the parts of the cluster's status that say what a fault has led to. They are repeated
+/// here because the status is hidden while a server is selected.
 fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<String> {
     // Another implementation need not report the state that the status relies on.
     if world.capabilities().is_some() {

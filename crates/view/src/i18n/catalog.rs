@@ -36,10 +36,12 @@ impl Catalog {
         let templates = self
             .templates
             .get_or_init(|| self.compiled.split(SEPARATOR).collect());
+        // `t!` takes the index from a signature of this catalog, so it is in range.
         templates.get(index).copied().unwrap_or_default()
     }
 
-    /// Formats a message. Use [`t!`](crate::t) instead of calling this.
+    /// Formats a message, in which the variable `names[i]` has the value `values[i]`. Use
+    /// [`t!`](crate::t) instead of calling this.
     pub fn format(&self, index: usize, names: &[&str], values: &[&dyn Display]) -> String {
         let mut expander = Expander {
             rest: self.text(index).chars(),
@@ -195,6 +197,7 @@ mod tests {
 
     const SOURCE: &str = "a = one\nb = seed { $seed }\nc = { $count ->\n [one] a rule\n *[other] { $count } rules\n}";
 
+    /// Returns a catalog in which `a`, `b` and `c` have the indexes 0, 1 and 2.
     fn catalog() -> Catalog {
         Catalog::new(raftworks_i18n_build::compile_source(SOURCE).unwrap().leak())
     }

@@ -20,7 +20,6 @@ pub fn split_at_phrases(text: &str) -> Vec<(&str, bool)> {
     pieces
 }
 
-/// Returns whether two adjacent words must stay on one line.
 fn belong_together(left: &str, right: &str) -> bool {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let is_operator = |word| matches!(word, "=" | "+");

@@ -86,7 +86,7 @@ pub struct Drawing {
 }
 
 impl Drawing {
-    /// Returns the markup.
+    /// Returns the elements in the order in which they were added, without an enclosing `<svg>`.
     pub fn into_markup(self) -> String {
         self.markup
     }

@@ -284,72 +284,76 @@ fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             });
             fields.push(field("readIndex", &index));
         }
+        // `TimeoutNow` and `ReadIndex` show only their term. `body_fields` handles the rest.
         _ => {}
     }
 }
 
 /// Returns the fields that the adapter of an external implementation has reported for a message.
 fn external_fields(info: MessageInfo) -> Vec<InspectorField> {
-    let term = |term: u64| field(t!("inspector-term"), &term);
+    let term_field = |term: u64| field(t!("inspector-term"), &term);
     let matched = |index: Option<u64>| index.map(|index| field("matchIndex", &index));
     match info {
         MessageInfo::RequestVote {
-            term: number,
+            term,
             last_log_index,
             last_log_term,
         } => vec![
-            term(number),
+            term_field(term),
             field("lastLogIndex", &last_log_index),
             field("lastLogTerm", &last_log_term),
         ],
-        MessageInfo::RequestVoteReply {
-            term: number,
-            granted,
-        } => vec![term(number), field("voteGranted", yes_or_no(granted))],
+        MessageInfo::RequestVoteReply { term, granted } => {
+            vec![term_field(term), field("voteGranted", yes_or_no(granted))]
+        }
         MessageInfo::RequestPreVoteReply { granted } => {
             vec![field("voteGranted", yes_or_no(granted))]
         }
         MessageInfo::AppendEntries {
-            term: number,
+            term,
             prev_log_index,
             prev_log_term,
             entries,
             leader_commit,
         } => vec![
-            term(number),
+            term_field(term),
             field("prevLogIndex", &prev_log_index),
             field("prevLogTerm", &prev_log_term),
             field(t!("inspector-entries"), &entries),
             field("leaderCommit", &leader_commit),
         ],
         MessageInfo::AppendEntriesReply {
-            term: number,
+            term,
             success,
             match_index,
         } => {
             let success = field(t!("inspector-success"), yes_or_no(success));
-            [term(number), success]
+            [term_field(term), success]
                 .into_iter()
                 .chain(matched(match_index))
                 .collect()
         }
-        MessageInfo::Heartbeat { term: number } => vec![term(number)],
+        MessageInfo::Heartbeat { term } => vec![term_field(term)],
         MessageInfo::InstallSnapshot {
-            term: number,
+            term,
             last_included_index,
             last_included_term,
         } => vec![
-            term(number),
+            term_field(term),
             field("lastIncludedIndex", &last_included_index),
             field("lastIncludedTerm", &last_included_term),
         ],
-        MessageInfo::InstallSnapshotReply {
-            term: number,
-            match_index,
-        } => std::iter::once(term(number))
-            .chain(matched(match_index))
-            .collect(),
-        _ => Vec::new(),
+        MessageInfo::InstallSnapshotReply { term, match_index } => {
+            std::iter::once(term_field(term))
+                .chain(matched(match_index))
+                .collect()
+        }
+        MessageInfo::RequestPreVote
+        | MessageInfo::HeartbeatReply
+        | MessageInfo::TimeoutNow
+        | MessageInfo::ReadIndex
+        | MessageInfo::ReadIndexReply
+        | MessageInfo::Other => Vec::new(),
     }
 }
 

@@ -74,6 +74,7 @@ mod tests {
             all.map(|(_, status)| status).collect::<Vec<_>>()
         };
         assert_eq!(statuses(0), vec![NotChecked; 6]);
+        // The two that are unchecked before the write are Leader Append-Only and Linearizability.
         assert_eq!(
             statuses(900_000),
             [Holds, NotChecked, Holds, Holds, Holds, NotChecked]

@@ -3,7 +3,7 @@
 
 use raftworks_scenario::{Run, ScenarioWorld, Schedule, UpcomingStep};
 use raftworks_sim::{
-    Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet,
+    Action, Address, Body, Command, DeliveryOutcome, Fault, Host, InFlightMessage, Packet,
     Selector, ServerId, Time, UpcomingEvent, UpcomingKind,
 };
 
@@ -17,7 +17,7 @@ use crate::t;
 const MAX_ROWS: usize = 80;
 
 /// A pending event. An earlier event can still cancel or move it.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct UpcomingRow {
     /// Unique key of the row.
     pub key: String,
@@ -26,9 +26,9 @@ pub struct UpcomingRow {
     pub in_us: Option<u64>,
     /// The formatted time of the event, or empty if it has none.
     pub time: String,
-    /// CSS class for the kind of event: `message`, `write`, `timer`, `client` or `plan`.
-    pub class: &'static str,
-    /// CSS class for the color of a message.
+    /// Determines how the row is styled.
+    pub kind: RowKind,
+    /// CSS class for the color of a message. Empty for the other kinds of rows.
     pub term_class: String,
     /// Description of the event.
     pub text: String,
@@ -36,6 +36,34 @@ pub struct UpcomingRow {
     pub selection: Selection,
     /// The row's buttons, each with its action.
     pub buttons: Vec<(UpcomingButton, Action)>,
+}
+
+/// A group of upcoming events whose rows look alike.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RowKind {
+    /// A message is delivered or lost.
+    Message,
+    /// A server completes a disk write, finishes applying an entry or a snapshot, or is polled.
+    LocalWork,
+    /// A server's timer fires.
+    Timer,
+    /// A client sends or retries a request.
+    Client,
+    /// A step of the scenario, a recorded action of the user, or a step in joining a server.
+    Planned,
+}
+
+impl RowKind {
+    /// Returns the CSS class of the row, which is also its `data-next` attribute.
+    pub fn class(self) -> &'static str {
+        match self {
+            RowKind::Message => "message",
+            RowKind::LocalWork => "write",
+            RowKind::Timer => "timer",
+            RowKind::Client => "client",
+            RowKind::Planned => "plan",
+        }
+    }
 }
 
 /// A button on an upcoming event.
@@ -60,6 +88,31 @@ pub struct UpcomingView {
     pub omitted: usize,
 }
 
+#[derive(Clone, Copy)]
+struct Timing {
+    /// The time from which the row's delay is measured.
+    now_us: u64,
+    /// `None` if the event has no scheduled time.
+    at: Option<Time>,
+}
+
+impl UpcomingRow {
+    /// Creates a row that selects nothing and has no buttons.
+    fn plain(key: String, kind: RowKind, text: String, timing: Timing) -> UpcomingRow {
+        let Timing { now_us, at } = timing;
+        UpcomingRow {
+            key,
+            in_us: at.map(|at| at.0.saturating_sub(now_us)),
+            time: at.map(|at| i18n::time(at.0)).unwrap_or_default(),
+            kind,
+            term_class: String::new(),
+            text,
+            selection: Selection::Nothing,
+            buttons: Vec::new(),
+        }
+    }
+}
+
 /// Returns the events that are pending at the playhead, with delays measured from `now_us`.
 pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
     let steps = run.world().upcoming_steps();
@@ -74,7 +127,7 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
         // A step runs before the events that are due at the same time.
         match steps.next_if(|step| due(step.at) <= event_at) {
             Some(step) => Some(step_row(now_us, step)),
-            None => Some(event_row(run, now_us, events.next()?)),
+            None => event_row(run.world(), now_us, events.next()?),
         }
     });
     let mut rows: Vec<UpcomingRow> = merged.take(MAX_ROWS).collect();
@@ -101,129 +154,142 @@ fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) 
                 .unwrap_or(rows.len())
         };
 
-        let mut row = empty_row(format!("own-{}", action.number), "plan");
-        row.text = describe::planned_action(&action.action);
-        rows.insert(index, with_time(row, now_us, Some(action.time)));
-    }
-}
-
-fn empty_row(key: String, class: &'static str) -> UpcomingRow {
-    UpcomingRow {
-        key,
-        class,
-        ..UpcomingRow::default()
+        let key = format!("own-{}", action.number);
+        let text = describe::planned_action(&action.action);
+        let timing = Timing {
+            now_us,
+            at: Some(action.time),
+        };
+        rows.insert(
+            index,
+            UpcomingRow::plain(key, RowKind::Planned, text, timing),
+        );
     }
 }
 
 fn step_row(now_us: u64, upcoming: &UpcomingStep) -> UpcomingRow {
     // A repeating line with `<->` can have two pending steps, the second of which is immediate.
     let is_immediate = upcoming.step.when == Schedule::Now;
-    let mut row = empty_row(
-        format!("step-{}-{is_immediate}", upcoming.step.line),
-        "plan",
-    );
-    row.text = describe::planned_step(&upcoming.step);
-    with_time(row, now_us, upcoming.at)
+    let key = format!("step-{}-{is_immediate}", upcoming.step.line);
+    let text = describe::planned_step(&upcoming.step);
+    let timing = Timing {
+        now_us,
+        at: upcoming.at,
+    };
+    UpcomingRow::plain(key, RowKind::Planned, text, timing)
 }
 
-fn with_time(mut row: UpcomingRow, now_us: u64, at: Option<Time>) -> UpcomingRow {
-    row.in_us = at.map(|at| at.0.saturating_sub(now_us));
-    row.time = at.map(|at| i18n::time(at.0)).unwrap_or_default();
-    row
-}
-
-fn event_row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
+/// Returns `None` if `world` does not have the event's server or message.
+fn event_row(world: &ScenarioWorld, now_us: u64, upcoming: &UpcomingEvent) -> Option<UpcomingRow> {
+    let timing = Timing {
+        now_us,
+        at: upcoming.at,
+    };
     let row = match &upcoming.kind {
         UpcomingKind::Operator(action) => {
-            let mut row = empty_row("operator".to_owned(), "plan");
-            row.text = describe::planned_join_step(action);
-            row
+            let text = describe::planned_join_step(action);
+            UpcomingRow::plain("operator".to_owned(), RowKind::Planned, text, timing)
         }
         UpcomingKind::Write(server, write) => {
             let key = format!("write-{server}-{}", write.0);
-            server_row(key, *server, t!("panel-coming-write", server))
+            local_work_row(key, *server, t!("panel-coming-write", server), timing)
         }
         UpcomingKind::Applied(server) => {
             let key = format!("applied-{server}");
-            server_row(key, *server, t!("panel-coming-applied", server))
+            local_work_row(key, *server, t!("panel-coming-applied", server), timing)
         }
         UpcomingKind::Poll(server) => {
             let key = format!("poll-{server}");
-            server_row(key, *server, t!("panel-coming-poll", server))
+            local_work_row(key, *server, t!("panel-coming-poll", server), timing)
         }
-        UpcomingKind::Deadline(server) => deadline_row(run, *server),
-        UpcomingKind::Message(id) => message_row(run, *id),
-        UpcomingKind::Client(client) => client_row(run, client.0),
+        UpcomingKind::Deadline(server) => deadline_row(world.host(*server)?, timing),
+        UpcomingKind::Message(id) => message_row(world, world.in_flight_message(*id)?, timing),
+        UpcomingKind::Client(client) => client_row(world, client.0, timing),
     };
-    with_time(row, now_us, upcoming.at)
+    Some(row)
 }
 
-/// Returns a row for a server's local work, all of which is styled like a disk write.
-fn server_row(key: String, server: ServerId, text: String) -> UpcomingRow {
-    let mut row = empty_row(key, "write");
-    row.text = text;
-    row.selection = Selection::Server(server);
-    row
+fn local_work_row(key: String, server: ServerId, text: String, timing: Timing) -> UpcomingRow {
+    UpcomingRow {
+        selection: Selection::Server(server),
+        ..UpcomingRow::plain(key, RowKind::LocalWork, text, timing)
+    }
 }
 
-fn client_row(run: &Run, id: u32) -> UpcomingRow {
-    let client = run.world().clients().get(id as usize);
-    let is_waiting = client.is_some_and(|client| client.current().is_some());
-
-    let mut row = empty_row(format!("client-{id}"), "client");
-    row.text = client_text(id, is_waiting);
-    row.selection = Selection::Client(id);
-    row
-}
-
-fn deadline_row(run: &Run, server: ServerId) -> UpcomingRow {
-    let mut row = empty_row(format!("deadline-{server}"), "timer");
-    row.selection = Selection::Server(server);
-    let Some(node) = run.world().host(server).map(Host::node) else {
-        return row;
+fn client_row(world: &ScenarioWorld, id: u32, timing: Timing) -> UpcomingRow {
+    let client = world.clients().get(id as usize);
+    let awaits_response = client.is_some_and(|client| client.current().is_some());
+    let text = if awaits_response {
+        t!("panel-coming-retry", client = client_name(id))
+    } else {
+        t!("panel-coming-request", client = client_name(id))
     };
+
+    UpcomingRow {
+        selection: Selection::Client(id),
+        ..UpcomingRow::plain(format!("client-{id}"), RowKind::Client, text, timing)
+    }
+}
+
+fn deadline_row(host: &Host, timing: Timing) -> UpcomingRow {
+    let server = host.id();
+    let node = host.node();
 
     // A leadership transfer or a read can time out before the election or heartbeat timer fires.
-    let is_own_timer = node.deadline() == node.timer();
-    row.text = if node.is_external() {
-        t!("external-timer", server)
-    } else if !is_own_timer && node.transfer_target().is_some() {
-        t!("panel-coming-transfer-timeout", server)
-    } else if !is_own_timer {
-        t!("panel-coming-read-timeout", server)
+    let is_election_or_heartbeat = node.deadline() == node.timer();
+    let (text, buttons) = if node.is_external() {
+        (t!("external-timer", server), Vec::new())
+    } else if !is_election_or_heartbeat && node.transfer_target().is_some() {
+        (t!("panel-coming-transfer-timeout", server), Vec::new())
+    } else if !is_election_or_heartbeat {
+        (t!("panel-coming-read-timeout", server), Vec::new())
     } else if node.is_leader() {
-        t!("panel-coming-heartbeats", server)
+        (t!("panel-coming-heartbeats", server), Vec::new())
     } else {
-        let now = Action::TimeOut(Selector::Server(server));
-        row.buttons.push((UpcomingButton::Now, now));
-        t!("panel-coming-timeout", server)
+        let time_out = Action::TimeOut(Selector::Server(server));
+        (
+            t!("panel-coming-timeout", server),
+            vec![(UpcomingButton::Now, time_out)],
+        )
     };
-    row
+
+    UpcomingRow {
+        selection: Selection::Server(server),
+        buttons,
+        ..UpcomingRow::plain(format!("deadline-{server}"), RowKind::Timer, text, timing)
+    }
 }
 
-fn message_row(run: &Run, id: MessageId) -> UpcomingRow {
-    let mut row = empty_row(id.to_string(), "message");
-    row.selection = Selection::Message(id);
-    let Some(in_flight) = run.world().in_flight_message(id) else {
-        return row;
-    };
+fn message_row(world: &ScenarioWorld, in_flight: &InFlightMessage, timing: Timing) -> UpcomingRow {
+    let id = in_flight.id;
+    let text = message_text(world, in_flight);
+    let is_between_servers = matches!((id.from, id.to), (Address::Server(_), Address::Server(_)));
 
-    row.text = message_text(run.world(), in_flight);
-    row.term_class = match (id.from, id.to) {
-        (Address::Server(_), Address::Server(_)) => term_class(id.term),
-        _ => "of-client".to_owned(),
-    };
-
-    row.buttons
-        .push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
-    row.buttons.push(match in_flight.held_at {
-        Some(_) => (UpcomingButton::Release, Action::Release(id)),
-        None => (UpcomingButton::Hold, Action::Hold(id)),
-    });
-    if in_flight.outcome == DeliveryOutcome::Arrives {
-        row.buttons.push((UpcomingButton::Drop, Action::Drop(id)));
+    UpcomingRow {
+        term_class: if is_between_servers {
+            term_class(id.term)
+        } else {
+            "of-client".to_owned()
+        },
+        selection: Selection::Message(id),
+        buttons: message_buttons(in_flight),
+        ..UpcomingRow::plain(id.to_string(), RowKind::Message, text, timing)
     }
-    row
+}
+
+fn message_buttons(in_flight: &InFlightMessage) -> Vec<(UpcomingButton, Action)> {
+    let id = in_flight.id;
+    let mut buttons = Vec::with_capacity(3);
+    buttons.push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
+    if in_flight.held_at.is_some() {
+        buttons.push((UpcomingButton::Release, Action::Release(id)));
+    } else {
+        buttons.push((UpcomingButton::Hold, Action::Hold(id)));
+    }
+    if in_flight.outcome == DeliveryOutcome::Arrives {
+        buttons.push((UpcomingButton::Drop, Action::Drop(id)));
+    }
+    buttons
 }
 
 /// Formats the delay until an event, with a leading plus sign.
@@ -237,16 +303,6 @@ pub(crate) fn is_receiver_down(world: &ScenarioWorld, in_flight: &InFlightMessag
         return false;
     };
     world.host(id).is_some_and(|host| !host.is_up())
-}
-
-/// Describes a client's next action: a retry if it is waiting for a response, a new request
-/// otherwise.
-fn client_text(client: u32, is_waiting: bool) -> String {
-    if is_waiting {
-        t!("panel-coming-retry", client = client_name(client))
-    } else {
-        t!("panel-coming-request", client = client_name(client))
-    }
 }
 
 /// Describes an in-flight message: its kind, endpoints, contents and delivery outcome.
@@ -282,32 +338,30 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
 
 /// Summarizes a packet's contents as a suffix for the message's name. The result may be empty.
 fn contents_text(packet: &Packet) -> String {
-    match packet.entry_range() {
-        Some((index, last)) if index == last => return t!("panel-entry", index),
-        Some((first, last)) => return t!("panel-entries", first, last),
-        None => {}
+    match (packet.entry_range(), packet) {
+        (Some((index, last)), _) if index == last => t!("panel-entry", index),
+        (Some((first, last)), _) => t!("panel-entries", first, last),
+        (None, Packet::Raft(message)) => text_without_entries(&message.body),
+        (None, Packet::Request(request)) => format!(", {}", request.invocation),
+        (None, Packet::Response(_) | Packet::External(_)) => String::new(),
     }
+}
 
-    let text = match packet {
-        Packet::Raft(message) => match &message.body {
-            Body::AppendEntries { .. } => t!("panel-a-heartbeat"),
-            Body::AppendEntriesAccepted { match_index, .. } => {
-                return t!("panel-acknowledged", match_index);
+fn text_without_entries(body: &Body<Command>) -> String {
+    match body {
+        Body::AppendEntries { .. } => t!("panel-a-heartbeat").to_owned(),
+        Body::AppendEntriesAccepted { match_index, .. } => t!("panel-acknowledged", match_index),
+        Body::AppendEntriesRejected { .. } => t!("panel-refused").to_owned(),
+        Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
+            if *granted {
+                t!("panel-yes").to_owned()
+            } else {
+                t!("panel-no").to_owned()
             }
-            Body::AppendEntriesRejected { .. } => t!("panel-refused"),
-            Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
-                if *granted {
-                    t!("panel-yes")
-                } else {
-                    t!("panel-no")
-                }
-            }
-            _ => "",
-        },
-        Packet::Request(request) => return format!(", {}", request.invocation),
-        Packet::Response(_) | Packet::External(_) => "",
-    };
-    text.to_owned()
+        }
+        // The row shows only the name of any other message.
+        _ => String::new(),
+    }
 }
 
 /// Returns the label and tooltip of a button.
@@ -325,6 +379,8 @@ pub fn button_labels(button: UpcomingButton) -> (&'static str, &'static str) {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use raftworks_scenario::parse_action;
     use raftworks_sim::EventKind;
 
@@ -333,93 +389,130 @@ mod tests {
 
     const TEXT: &str = "servers 3\nclient pause 20ms\nat 600ms crash leader\n";
 
-    #[test]
-    fn first_row_is_the_next_event_and_every_button_works() {
+    /// Leaves time for an election after the crash in `TEXT`.
+    const END_US: u64 = 900_000;
+
+    fn rows_of(run: &Run) -> Vec<UpcomingRow> {
+        upcoming_events(run, run.world().now().0).rows
+    }
+
+    /// Calls `check` before each event of `TEXT`, until `END_US`.
+    fn before_each_event(mut check: impl FnMut(&Run)) {
         let mut run = run_of(TEXT, 0);
-        let mut done = [0; 3];
-        while run.world().now().0 < 900_000 {
-            let now = run.world().now().0;
-            let view = upcoming_events(&run, now);
-            assert!(
-                view.rows
-                    .windows(2)
-                    .all(|pair| match (pair[0].in_us, pair[1].in_us) {
-                        (Some(a), Some(b)) => a <= b,
-                        (None, Some(_)) => false,
-                        _ => true,
-                    })
-            );
-            let keys: std::collections::BTreeSet<_> =
-                view.rows.iter().map(|row| &row.key).collect();
-            assert_eq!(keys.len(), view.rows.len());
-            assert!(
-                view.rows.iter().all(|row| row.text.ends_with('.')),
-                "{:?}",
-                view.rows
-            );
-
-            for row in view.rows.iter().filter(|_| run.moment() % 50 == 7) {
-                for (button, action) in &row.buttons {
-                    let mut other = run.clone();
-                    let event = other.act(run.world().now(), action.clone()).unwrap();
-                    let EventKind::Acted { skipped, .. } = &event.kind else {
-                        panic!("an action is an event");
-                    };
-                    assert_eq!(*skipped, None, "{action}");
-                    done[*button as usize / 2] += 1;
-                }
-            }
-
-            let first = view.rows[0].clone();
-            let event = run.step_forward().unwrap();
-            assert_eq!(first.in_us, Some(event.time.0 - now));
+        while run.world().now().0 < END_US {
+            check(&run);
+            run.step_forward().unwrap();
         }
-        assert!(done[0] > 10 && done[1] > 3, "{done:?}");
+    }
+
+    #[test]
+    fn first_row_is_the_next_event() {
+        let mut run = run_of(TEXT, 0);
+        while run.world().now().0 < END_US {
+            let now_us = run.world().now().0;
+            let predicted_us = rows_of(&run)[0].in_us;
+            let event = run.step_forward().unwrap();
+            assert_eq!(predicted_us, Some(event.time.0 - now_us));
+        }
+    }
+
+    #[test]
+    fn rows_are_in_time_order_with_unscheduled_ones_last() {
+        before_each_event(|run| {
+            let rows = rows_of(run);
+            assert!(
+                rows.is_sorted_by_key(|row| row.in_us.unwrap_or(u64::MAX)),
+                "{rows:?}"
+            );
+        });
+    }
+
+    #[test]
+    fn each_row_has_a_unique_key_and_a_full_sentence() {
+        before_each_event(|run| {
+            let rows = rows_of(run);
+            let keys: BTreeSet<_> = rows.iter().map(|row| &row.key).collect();
+            assert_eq!(keys.len(), rows.len(), "{rows:?}");
+            assert!(rows.iter().all(|row| row.text.ends_with('.')), "{rows:?}");
+        });
+    }
+
+    #[test]
+    fn the_action_of_a_button_is_not_skipped() {
+        // Each press needs its own copy of the run, so try only a sample of the moments.
+        const FIRST_SAMPLE: u64 = 7;
+        const SAMPLE_INTERVAL: u64 = 50;
+
+        let mut pressed = Vec::new();
+        before_each_event(|run| {
+            if run.moment() % SAMPLE_INTERVAL != FIRST_SAMPLE {
+                return;
+            }
+            for (button, action) in rows_of(run).into_iter().flat_map(|row| row.buttons) {
+                let mut copy = run.clone();
+                let event = copy.act(run.world().now(), action.clone()).unwrap();
+                let EventKind::Acted { skipped, .. } = &event.kind else {
+                    panic!("an action is an event");
+                };
+                assert_eq!(*skipped, None, "{action}");
+                pressed.push(button);
+            }
+        });
+
+        // The scenario holds no message, so there is none to release.
+        for button in [
+            UpcomingButton::Now,
+            UpcomingButton::Hold,
+            UpcomingButton::Drop,
+        ] {
+            let count = pressed.iter().filter(|other| **other == button).count();
+            assert!(count > 3, "{button:?} was pressed only {count} times");
+        }
     }
 
     #[test]
     fn delivering_now_makes_a_message_the_next_one() {
         let mut run = run_of(TEXT, 400_000);
-        let last_message = |run: &Run| {
-            let rows = upcoming_events(run, run.world().now().0).rows;
-            rows.into_iter()
-                .rfind(|row| row.class == "message")
-                .unwrap()
-        };
         while run.world().in_flight_messages().count() < 2 {
             run.step_forward();
         }
-        let row = last_message(&run);
-        run.act(run.world().now(), row.buttons[0].1.clone());
-        assert_eq!(
-            upcoming_events(&run, run.world().now().0).rows[0].key,
-            row.key
-        );
+        let rows = rows_of(&run);
+        let last_message = rows
+            .iter()
+            .rfind(|row| row.kind == RowKind::Message)
+            .unwrap();
+        let (button, deliver) = &last_message.buttons[0];
+        assert_eq!(*button, UpcomingButton::Now);
+
+        run.act(run.world().now(), deliver.clone());
+        assert_eq!(rows_of(&run)[0].key, last_message.key);
     }
 
     #[test]
     fn recorded_user_actions_are_listed_after_a_rewind() {
         let mut run = run_of(TEXT, 300_000);
-        let at = run.moment();
+        let before_crash = run.moment();
         run.act(run.world().now(), parse_action("crash 2").unwrap());
-        run.seek(at);
-        let first = &upcoming_events(&run, run.world().now().0).rows[0];
+
+        run.seek(before_crash);
+        let first = &rows_of(&run)[0];
+        assert_eq!(first.kind, RowKind::Planned);
+        assert!(first.text.contains("Crash S2"), "{first:?}");
+
+        run.seek(before_crash - 5);
         assert!(
-            first.class == "plan" && first.text.contains("Crash S2"),
-            "{first:?}"
+            rows_of(&run)
+                .iter()
+                .any(|row| row.text.contains("Crash S2"))
         );
-        run.seek(at - 5);
-        let rows = upcoming_events(&run, run.world().now().0).rows;
-        assert!(rows.iter().any(|row| row.text.contains("Crash S2")));
     }
 
     /// Returns the text of every row that is listed during the first second of a scenario.
-    fn all_rows(text: &str) -> std::collections::BTreeSet<String> {
+    fn all_rows(text: &str) -> BTreeSet<String> {
         let mut run = run_of(text, 0);
-        let mut rows = std::collections::BTreeSet::new();
-        while run.next_event_by(raftworks_sim::Time(1_000_000)).is_some() {
-            let view = upcoming_events(&run, run.world().now().0);
-            rows.extend(view.rows.into_iter().map(|row| row.text));
+        let mut rows = BTreeSet::new();
+        while run.next_event_by(Time(1_000_000)).is_some() {
+            rows.extend(rows_of(&run).into_iter().map(|row| row.text));
         }
         rows
     }

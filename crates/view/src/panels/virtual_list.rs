@@ -28,7 +28,6 @@ impl VirtualList {
         self.total as f64 * self.row_px <= MAX_HEIGHT_PX
     }
 
-    /// Returns the scroll offset at the end of a list whose height is capped.
     fn max_scaled_offset_px(self) -> f64 {
         MAX_HEIGHT_PX - self.visible.saturating_sub(1) as f64 * self.row_px
     }
@@ -58,6 +57,7 @@ impl VirtualList {
 
     /// Returns the first visible row that centers `row` in the viewport.
     pub fn center_on(self, row: u64) -> u64 {
+        // Of the visible rows, one is `row` itself and the last may be cut off.
         let above = self.visible.saturating_sub(2) / 2;
         row.saturating_sub(above).min(self.max_first_row())
     }

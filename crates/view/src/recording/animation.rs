@@ -51,6 +51,7 @@ impl RecordedRun {
                 continue;
             }
 
+            // `last` follows at the same moment, and reports the failure itself.
             let objection = if is_last {
                 None
             } else {
@@ -88,7 +89,6 @@ impl RecordedRun {
         }
     }
 
-    /// Joins the parts of `caption`, and adds the implementation's name and any violated property.
     fn caption_with_verdict(&self, caption: &RecordingCaption) -> String {
         let name = &self.name;
         let text = shorten(
@@ -101,11 +101,11 @@ impl RecordedRun {
             _ => None,
         };
         let observation = self.failure.as_ref().map(RecordedFailure::observation);
+        // The details need no headline if they state all that the checker has observed.
         let is_self_contained = self.reported.is_none()
             && observation.is_some_and(|observation| observation == caption.details);
 
         match verdict {
-            // The headline would only repeat the details, so the verdict replaces it.
             Some(verdict) if is_self_contained => {
                 let details = shorten(&caption.details, MAX_CAPTION_CHARS);
                 format!("{name}: {verdict}. {details}")
@@ -113,6 +113,7 @@ impl RecordedRun {
             Some(verdict) if !caption.headline.starts_with(verdict) => {
                 format!("{text} {name}: {verdict}.")
             }
+            // There is no verdict, or the headline already starts with it.
             _ => format!("{text} ({name})"),
         }
     }

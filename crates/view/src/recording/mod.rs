@@ -37,6 +37,7 @@ use crate::{describe, t};
 pub struct Review {
     run: Run,
     recovery: RecoveryMonitor,
+    /// The first liveness failure that `recovery` has reported, with the event at which it did.
     missed_deadline: Option<RecordedFailure>,
     expectations: ExpectationChecker,
 }
@@ -58,7 +59,13 @@ impl Review {
 
     /// Plays at most `events` events. Returns whether the recording has ended.
     pub fn advance(&mut self, events: u64) -> bool {
-        (0..events).any(|_| !self.step())
+        for _ in 0..events {
+            let has_played = self.step();
+            if !has_played {
+                return true;
+            }
+        }
+        false
     }
 
     /// Plays and checks one event. Returns `false` if there was none left.
@@ -89,8 +96,11 @@ impl Review {
     /// Returns the part that has been played, in percent.
     pub fn percent(&self) -> u64 {
         let implementation = self.run.scenario().implementation.as_ref();
-        let events = implementation.and_then(|implementation| implementation.recorded_events());
-        self.run.moment() * 100 / events.unwrap_or(u64::MAX).max(1)
+        match implementation.and_then(|implementation| implementation.recorded_events()) {
+            Some(events) => self.run.moment() * 100 / events.max(1),
+            // A run that is not a recording has no known length.
+            None => 0,
+        }
     }
 
     /// Returns the verdicts, once the recording has ended.
@@ -145,8 +155,8 @@ fn valid_violations(world: &ScenarioWorld) -> &[Violation] {
     }
 }
 
-/// Returns the failure that the run was recorded for. A search stops at that failure, but may have
-/// been told to continue past earlier ones.
+/// Returns the failure that the run was recorded for, preferring one in the last event. A search for
+/// bugs stops at that failure, but may have been told to continue past earlier ones.
 fn main_failure(world: &ScenarioWorld, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
     let is_last = |event: u64| event + 1 >= world.events();
     let violations = valid_violations(world);
@@ -251,6 +261,7 @@ impl RecordedRun {
         let (headline, details) = match self.counterexample() {
             Some(failure) if is_opening => (failure.headline.clone(), failure.details.clone()),
             None if is_opening => self.verdict_without_failure(),
+            // A step of the counterexample may name the rule or property that its event breaks.
             failure if is_stepping && world.events() > 0 => {
                 let objection = failure
                     .and_then(|failure| failure.steps.get(failure.step_at(world.events())?))

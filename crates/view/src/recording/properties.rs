@@ -12,7 +12,7 @@ use raftworks_sim::external::StalledThread;
 use crate::explain::counterexample::RecordedFailure;
 use crate::{i18n, t};
 
-/// The number of pauses of threads that the panel names.
+/// Maximum number of thread pauses that the panel lists.
 const MAX_PAUSES: usize = 3;
 
 /// Something that a run is checked for.
@@ -197,6 +197,7 @@ impl super::RecordedRun {
     }
 
     fn time_of(&self, failure: &RecordedFailure) -> Time {
+        // A `Review` indexes its run, and `failure` was found in that run, so the lookup succeeds.
         self.run
             .event_index()
             .and_then(|index| index.summaries().get(failure.event() as usize))
@@ -237,7 +238,6 @@ impl Check {
         }
     }
 
-    /// Returns whether this is a safety property that is not one of the paper's theorems.
     fn is_supporting_invariant(self) -> bool {
         matches!(self, Check::Safety(property) if !property.is_theorem())
     }

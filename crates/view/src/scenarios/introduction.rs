@@ -45,6 +45,7 @@ const SECOND_LEADER: ServerId = ServerId(3);
 
 /// Returns the run, at the position where the first screen starts.
 pub fn run() -> Run {
+    // The tests below play `TEXT`, so it parses.
     let scenario = Scenario::parse(TEXT).unwrap_or_default();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
@@ -67,7 +68,7 @@ pub fn second_crash() -> Vec<Action> {
     vec![Action::Crash(SECOND_LEADER.into()), write]
 }
 
-/// The progress of the story.
+/// The progress of the story. From `Healthy` on, the variants are in the order in which they occur.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Stage {
     /// The user has done something else, about which the story says nothing.
@@ -102,39 +103,41 @@ pub struct IntroductionView {
 /// Returns the text for the playhead of `run`.
 pub fn view(run: &Run) -> IntroductionView {
     let stage = stage(run);
-    let recovery = [
-        t!("introduction-crashed"),
-        t!("introduction-took-over"),
-        t!("introduction-nothing-lost"),
-    ];
-
-    let (headline, details) = match stage {
-        Stage::Unscripted => (&recovery[..0], String::new()),
-        Stage::Healthy => (
-            &[t!("introduction-headline")][..],
-            t!("introduction-details").to_owned(),
-        ),
-        Stage::Crashed => (&recovery[..1], t!("introduction-waiting").to_owned()),
-        Stage::Elected => (&recovery[..], t!("introduction-elected").to_owned()),
-        Stage::Resumed | Stage::Finished => {
-            let duration = i18n::duration(time_to_response_us(run).unwrap_or_default());
-            let resumed = t!("introduction-resumed", duration);
-            (
-                &recovery[..],
-                [t!("introduction-elected"), " ", &resumed].concat(),
-            )
-        }
-        Stage::NoMajority => (
-            &[t!("introduction-two-down"), t!("introduction-writes-wait")][..],
-            t!("introduction-no-majority").to_owned(),
-        ),
-    };
-
     IntroductionView {
         stage,
-        headline: headline.to_vec(),
-        details,
+        headline: headline(stage),
+        details: details(run, stage),
         writes_before_crash: (stage > Stage::Healthy).then_some(WRITES_BEFORE),
+    }
+}
+
+fn headline(stage: Stage) -> Vec<&'static str> {
+    match stage {
+        Stage::Unscripted => Vec::new(),
+        Stage::Healthy => vec![t!("introduction-headline")],
+        Stage::Crashed => vec![t!("introduction-crashed")],
+        Stage::Elected | Stage::Resumed | Stage::Finished => vec![
+            t!("introduction-crashed"),
+            t!("introduction-took-over"),
+            t!("introduction-nothing-lost"),
+        ],
+        Stage::NoMajority => vec![t!("introduction-two-down"), t!("introduction-writes-wait")],
+    }
+}
+
+fn details(run: &Run, stage: Stage) -> String {
+    match stage {
+        Stage::Unscripted => String::new(),
+        Stage::Healthy => t!("introduction-details").to_owned(),
+        Stage::Crashed => t!("introduction-waiting").to_owned(),
+        Stage::Elected => t!("introduction-elected").to_owned(),
+        Stage::Resumed | Stage::Finished => {
+            // These stages are not reached before there is a response.
+            let duration = i18n::duration(time_to_response_us(run).unwrap_or_default());
+            let resumed = t!("introduction-resumed", duration);
+            [t!("introduction-elected"), " ", &resumed].concat()
+        }
+        Stage::NoMajority => t!("introduction-no-majority").to_owned(),
     }
 }
 
@@ -223,6 +226,7 @@ mod tests {
     #[test]
     fn the_story_is_true_and_told_within_six_seconds_whenever_the_user_clicks() {
         let all_writes: Vec<String> = (1..=4).map(|value| format!("x = {value}")).collect();
+        // The step does not divide the heartbeat interval, so the clicks fall on different phases of it.
         for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
             let mut run = run();
             run.seek_time(Time(click_us));
@@ -241,6 +245,7 @@ mod tests {
                 if is_told {
                     assert!(commands(&world.hosts()[2]).starts_with(&all_writes[..3]));
                 }
+                // In screen time, the headline is due after 6 s and the last write after 13 s.
                 let limit_ms = if is_told { 13_000.0 } else { 6_000.0 };
                 assert!(pacer.screen_ms() < limit_ms, "at {click_us}: {stages:?}");
                 let has_leader = world.hosts().iter().any(Host::is_leader);

@@ -135,7 +135,7 @@ pub fn chapter(key: &str) -> Option<usize> {
         .map(|index| index + 1)
 }
 
-/// The Raft rule that each chapter teaches.
+/// The Raft rule that each chapter teaches, starting with chapter 1.
 const CHAPTER_RULES: [RaftRule; 11] = [
     RaftRule::TimerAfterAppend,
     RaftRule::OneVote,
@@ -180,8 +180,13 @@ impl ScenarioFile {
         let folder = match self.category {
             ScenarioCategory::Course => CHAPTERS,
             ScenarioCategory::Challenges => raftworks_builtin_scenarios::CHALLENGES,
-            _ => EXAMPLES,
+            ScenarioCategory::Elections
+            | ScenarioCategory::Logs
+            | ScenarioCategory::Members
+            | ScenarioCategory::Clients
+            | ScenarioCategory::Faults => EXAMPLES,
         };
+        // The tests play or parse each listed file, so none is missing.
         folder.get(self.file).unwrap_or_default()
     }
 

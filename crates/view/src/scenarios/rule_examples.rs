@@ -6,6 +6,7 @@ use raftworks_sim::Rule;
 
 /// Returns the scenario that fails when `rule` is disabled.
 pub fn example(rule: Rule) -> &'static str {
+    // The test below checks that each rule has a file.
     RULES.get(rule.name()).unwrap_or_default()
 }
 

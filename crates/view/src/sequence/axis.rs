@@ -14,7 +14,6 @@ const MIN_GRID_SPACING: f64 = 90.0;
 /// Offset of a time label from its grid line, and the y coordinate of its baseline, in pixels.
 const LABEL_INDENT: f64 = 3.0;
 const LABEL_BASELINE: f64 = 14.0;
-/// Radius of the knob at the top of the playhead, in pixels.
 const KNOB_RADIUS: f64 = 4.0;
 
 const GRID: ShapeStyle = ShapeStyle::stroke(Layer::Background, Paint::Line).opacity_percent(60);

@@ -10,9 +10,8 @@ use super::axis::AXIS_HEIGHT;
 use super::viewport::ViewWindow;
 use crate::markup::svg::Point;
 
-/// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
+/// Limits on the search past the end of the window for messages that were sent inside it.
 const LOOKAHEAD_US: f64 = 200_000.0;
-/// Maximum number of events in the look-ahead.
 const MAX_LOOKAHEAD_EVENTS: u64 = 2_000;
 /// Distance by which hit testing favors a marker, and disfavors a cluster-wide event, in pixels.
 const HIT_BIAS: f64 = 2.0;

@@ -1,7 +1,8 @@
 //! Zoomed-out rendering of the sequence diagram, used when there is more than one event per pixel.
 //!
-//! Each lane becomes a histogram of event counts, with markers for new leaders, faults and
-//! violations. The number of shapes depends on the width rather than on the length of the run.
+//! Each lane becomes a histogram of event counts. Markers show new leaders, violations, crashes,
+//! restarts, and links that are cut or healed. Apart from violations, the number of shapes depends
+//! on the width rather than on the length of the run.
 
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 
@@ -16,16 +17,14 @@ const BIN_WIDTH: f64 = 2.0;
 const MAX_SAMPLED_EVENTS: u64 = 150_000;
 /// Height of the tallest bar, as a fraction of a row.
 const MAX_BAR_FRACTION: f64 = 0.62;
-/// Minimum height of a bar, in pixels.
 const MIN_BAR_HEIGHT: f64 = 2.0;
 
 /// Minimum distance between two markers on a lane, in pixels.
 const MIN_MARK_SPACING: f64 = 3.0;
 /// Stands in for the previous marker of a lane that has none. It is well left of the diagram.
 const NO_MARK_X: f64 = -9.0;
-/// Radius of the dot for a new leader, in pixels.
 const LEADER_RADIUS: f64 = 4.5;
-/// Half the height of the tick for a fault or a recovery, in pixels.
+/// Half the height of a tick on a lane, such as that of a crash, in pixels.
 const TICK_REACH: f64 = 7.0;
 
 const TICK: ShapeStyle = ShapeStyle::stroke(Layer::Markers, Paint::Ink).width_px(2.0);
@@ -42,7 +41,6 @@ struct Bin {
     term: u64,
 }
 
-/// Draws a histogram on each lane, and the markers of notable events.
 pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
     let columns = (plot.width / BIN_WIDTH).ceil().max(1.0) as usize;
     let lane_count = plot.lanes().count();
@@ -77,7 +75,7 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
     draw_histograms(list, plot, &bins, columns);
 }
 
-/// Draws a bar for each bin that has events. `bins` holds `columns` bins for each lane in turn.
+/// `bins` holds `columns` bins for each lane in turn.
 fn draw_histograms(list: &mut DisplayList, plot: &Plot<'_>, bins: &[Bin], columns: usize) {
     let max_events = bins.iter().map(|bin| bin.events).max().unwrap_or(0).max(1);
     for (lane, y) in plot.lanes() {
@@ -108,7 +106,7 @@ fn draw_histograms(list: &mut DisplayList, plot: &Plot<'_>, bins: &[Bin], column
     }
 }
 
-/// Draws a marker if the event is a new leader, a fault, a recovery or a violation.
+/// Draws a marker if the event is a new leader, a violation, a crash, a restart, a cut or a heal.
 ///
 /// `last_marks` holds the x coordinate of each lane's previous marker, to avoid overlaps. Its final
 /// slot is for the events that have no lane.
@@ -121,11 +119,11 @@ fn draw_mark(
 ) {
     let is_violation = summary.flags.intersects(EventFlags::VIOLATION);
     let is_new_leader = summary.flags.intersects(EventFlags::LEADER);
-    let is_fault_or_recovery = matches!(
+    let has_marked_tag = matches!(
         summary.tag,
         EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
     );
-    if !(is_violation || is_new_leader || is_fault_or_recovery) {
+    if !(is_violation || is_new_leader || has_marked_tag) {
         return;
     }
 
@@ -136,8 +134,11 @@ fn draw_mark(
     }
     last_marks[slot] = x;
 
+    if is_violation {
+        list.vertical_line(VIOLATION_LINE, x, AXIS_HEIGHT..plot.height);
+        return;
+    }
     match summary.lane().and_then(|lane| plot.y_of(lane)) {
-        _ if is_violation => list.vertical_line(VIOLATION_LINE, x, AXIS_HEIGHT..plot.height),
         Some(y) if is_new_leader => {
             let style = ShapeStyle::fill(Layer::Markers, term_paint(summary.term().0));
             list.dot(style, Point { x, y }, LEADER_RADIUS);

@@ -121,7 +121,7 @@ impl ShapeStyle {
         }
     }
 
-    /// Returns this style with the given opacity.
+    /// Returns this style with an opacity from 0 (invisible) to 100 (opaque).
     #[must_use]
     pub const fn opacity_percent(self, opacity_percent: u8) -> ShapeStyle {
         ShapeStyle {
@@ -130,7 +130,7 @@ impl ShapeStyle {
         }
     }
 
-    /// Returns this style as a fill.
+    /// Returns this style as a fill, which discards the stroke width.
     #[must_use]
     pub const fn filled(self) -> ShapeStyle {
         ShapeStyle {
@@ -248,12 +248,12 @@ impl DisplayList {
         self.add(style, shape);
     }
 
-    /// Adds a circle.
+    /// Adds a circle: a disk if `style` is a fill, and a ring if it is a stroke.
     pub fn dot(&mut self, style: ShapeStyle, center: Point, radius: f64) {
         self.add(style, DiagramShape::Dot([center.x, center.y, radius]));
     }
 
-    /// Adds a triangle.
+    /// Adds a triangle, as a [`DiagramShape::Poly`].
     pub fn triangle(&mut self, style: ShapeStyle, [a, b, c]: [Point; 3]) {
         let corners = vec![(a.x, a.y), (b.x, b.y), (c.x, c.y)];
         self.add(style, DiagramShape::Poly(corners));
@@ -278,7 +278,8 @@ impl DisplayList {
         self.batches.sort_by_key(|(style, _)| *style);
     }
 
-    /// Returns the shapes, batched by style, in drawing order.
+    /// Returns the shapes, batched by style. They are in drawing order only after
+    /// [`finish`](Self::finish).
     pub fn batches(&self) -> &[(ShapeStyle, Vec<DiagramShape>)] {
         &self.batches
     }

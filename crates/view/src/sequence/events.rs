@@ -1,5 +1,8 @@
 //! Draws individual events in the sequence diagram when it is zoomed in far enough to tell them
 //! apart. Messages are drawn as arrows, and decisions as labels.
+//!
+//! A *decision* is something that a server or client does in an event, such as granting a vote. Its
+//! label is attached to the lane by a *pin*. The *words* of a message are the text on its arrow.
 
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
@@ -24,7 +27,6 @@ const LABEL_OVERHANG: f64 = 8.0;
 /// Distance from the bottom edge to the middle of a partition's label, in pixels.
 const PARTITION_LABEL_OFFSET: f64 = 9.0;
 
-/// Length of the shortest arrow that gets a head, in pixels.
 const MIN_LENGTH_FOR_HEAD: f64 = 12.0;
 /// Length of an arrowhead, and of that of a routine message, in pixels.
 const HEAD_LENGTH: f64 = 7.0;
@@ -35,9 +37,7 @@ const HEAD_SPREAD: f64 = 0.42;
 const CROSS_REACH: f64 = 3.5;
 /// Radius of the head of a pin, and of the tip of a message in flight, in pixels.
 const DOT_RADIUS: f64 = 3.0;
-/// Radius of the ring around the event under the pointer, in pixels.
 const HOVER_RADIUS: f64 = 10.0;
-/// Opacity of the arrow of a routine message.
 const ROUTINE_OPACITY_PERCENT: u8 = 35;
 
 const HOVER_RING: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent).width_px(2.0);
@@ -52,12 +52,11 @@ const PARTITION_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Dividers, Paint::Mu
 struct Arrow<'a> {
     words: &'a MessageWords,
     /// Number of the event that sent the message.
-    sent_in: Option<u64>,
+    sent_in: u64,
     from: Point,
     to: Point,
 }
 
-/// Draws the events in view, and then as many of their words as there is room for.
 pub(super) fn draw(
     list: &mut DisplayList,
     plot: &Plot<'_>,
@@ -65,15 +64,16 @@ pub(super) fn draw(
     highlight: Highlight,
     now: Time,
 ) {
-    let mut folds = Folds::default();
-    let mut arrows = draw_events(list, plot, replay, highlight, &mut folds);
+    let (mut arrows, folds) = draw_events(list, plot, replay, highlight);
 
     // After a rewind, the index already has the ends of the messages in flight.
     if plot.run.moment() == plot.run.frontier() {
-        let messages = plot.run.world().in_flight_messages();
-        arrows.extend(
-            messages.filter_map(|message| draw_in_flight(list, plot, replay, message, now)),
-        );
+        for message in plot.run.world().in_flight_messages() {
+            if let Some(arrow) = in_flight_arrow(plot, replay, message, now) {
+                draw_in_flight(list, &arrow);
+                arrows.push(arrow);
+            }
+        }
     }
 
     // The most important words get the first choice of room.
@@ -83,15 +83,16 @@ pub(super) fn draw(
     folds.draw(list, plot, &mut placer);
 }
 
-/// Draws the events without their words, and returns the arrows that start before the playhead.
+/// Draws the events without their words. Returns what remains to be labeled: the arrows that start
+/// before the playhead, and the heartbeats that were counted instead of drawn.
 fn draw_events<'a>(
     list: &mut DisplayList,
     plot: &Plot<'_>,
     replay: &'a Replay,
     highlight: Highlight,
-    folds: &mut Folds,
-) -> Vec<Arrow<'a>> {
+) -> (Vec<Arrow<'a>>, Folds) {
     let mut arrows = Vec::new();
+    let mut folds = Folds::default();
     for number in plot.range_with_lookahead() {
         let (Some(summary), Some(event)) = (plot.summary(number), replay.event(number)) else {
             break;
@@ -99,8 +100,10 @@ fn draw_events<'a>(
         draw_divider(list, plot, summary);
 
         let is_hovered = highlight.hover == Some(number);
-        match (plot.geometry(summary), &event.message) {
-            (Some(EventGeometry::Arrow { from, to }), Some(words)) if from.x < plot.width => {
+        match (plot.geometry(summary), &event.message, summary.cause()) {
+            (Some(EventGeometry::Arrow { from, to }), Some(words), Some(sent_in))
+                if from.x < plot.width =>
+            {
                 let is_highlighted = is_hovered || is_selected(plot, summary, highlight.selection);
                 if plot.is_folded(summary) && !is_highlighted {
                     if number < plot.run.moment() && to.x <= plot.width {
@@ -111,22 +114,22 @@ fn draw_events<'a>(
 
                 let arrow = Arrow {
                     words,
-                    sent_in: summary.cause(),
+                    sent_in,
                     from,
                     to,
                 };
                 draw_arrow(list, summary, &arrow, is_highlighted);
-                if arrow.sent_in < Some(plot.run.moment()) {
+                if sent_in < plot.run.moment() {
                     arrows.push(arrow);
                 }
             }
-            (Some(EventGeometry::Mark(at)), _) if is_hovered => {
+            (Some(EventGeometry::Mark(at)), ..) if is_hovered => {
                 list.dot(HOVER_RING, at, HOVER_RADIUS);
             }
             _ => {}
         }
     }
-    arrows
+    (arrows, folds)
 }
 
 /// Returns the color of a message or label. It is the term's color, except for refusals and for
@@ -187,7 +190,6 @@ fn draw_arrow(
     }
 }
 
-/// Returns the style of an arrow that is neither faint nor highlighted.
 fn arrow_style(paint: Paint) -> ShapeStyle {
     ShapeStyle::stroke(Layer::Activity, paint)
         .width_px(1.2)
@@ -203,7 +205,6 @@ fn draw_cross(list: &mut DisplayList, layer: Layer, center: Point) {
     }
 }
 
-/// Draws a triangle at the end of an arrow, unless the arrow is too short for one.
 fn draw_arrowhead(list: &mut DisplayList, style: ShapeStyle, arrow: &Arrow<'_>) {
     let Arrow { from, to, .. } = *arrow;
     let length = from.distance(to);
@@ -237,9 +238,8 @@ fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary)
     list.vertical_line(style, plot.x_at(summary.time), AXIS_HEIGHT..plot.height);
 }
 
-/// Draws the part of its way that a message has traveled by `now`.
-fn draw_in_flight<'a>(
-    list: &mut DisplayList,
+/// Returns an arrow for the distance that a message has traveled by `now`, unless it is folded.
+fn in_flight_arrow<'a>(
     plot: &Plot<'_>,
     replay: &'a Replay,
     message: &InFlightMessage,
@@ -268,15 +268,22 @@ fn draw_in_flight<'a>(
         y: from_y + (to_y - from_y) * progress,
     };
 
-    let paint = paint_of(words.tone, words.term);
-    list.line(arrow_style(paint), from, to);
-    list.dot(ShapeStyle::fill(Layer::Playhead, paint), to, DOT_RADIUS);
     Some(Arrow {
         words,
-        sent_in: Some(message.sent_in),
+        sent_in: message.sent_in,
         from,
         to,
     })
+}
+
+fn draw_in_flight(list: &mut DisplayList, arrow: &Arrow<'_>) {
+    let paint = paint_of(arrow.words.tone, arrow.words.term);
+    list.line(arrow_style(paint), arrow.from, arrow.to);
+    list.dot(
+        ShapeStyle::fill(Layer::Playhead, paint),
+        arrow.to,
+        DOT_RADIUS,
+    );
 }
 
 /// Labels the decisions and partitions before the playhead.
@@ -319,8 +326,8 @@ fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, at
         _ => Badge::Filled(paint),
     };
 
-    // Above the lane, the left leaves room for the consequences. Below it, the right keeps the
-    // labels in reading order.
+    // Above the lane, try the left first, which leaves room for the arrows that follow from the
+    // decision. Below the lane, try the right first, which keeps the labels in reading order.
     let reach = badge_width(&label.text) / 2.0 - LABEL_OVERHANG;
     let (left, right) = ((at.x - reach).max(0.0), (at.x + reach).min(list.width));
     let (above, below) = (at.y - LABEL_OFFSET, at.y + LABEL_OFFSET);
@@ -353,7 +360,11 @@ fn label_arrows(
     let mut labeled = Vec::new();
     for arrow in important.chain(heartbeats).take(MAX_LABELED_ARROWS) {
         let key = (arrow.sent_in, &arrow.words.text);
-        if !labeled.contains(&key) && label_arrow(list, plot, placer, arrow) {
+        if labeled.contains(&key) {
+            continue;
+        }
+        let had_room = label_arrow(list, plot, placer, arrow);
+        if had_room {
             labeled.push(key);
         }
     }
@@ -379,6 +390,10 @@ fn label_arrow(
         along_arrow(plot, arrow.to, arrow.from)
     };
 
-    let mut place = |text: &str| placer.place(list, text, badge, &positions).is_some();
-    place(&words.text) || place(&words.short_text)
+    if placer.place(list, &words.text, badge, &positions).is_some() {
+        return true;
+    }
+    placer
+        .place(list, &words.short_text, badge, &positions)
+        .is_some()
 }

@@ -16,7 +16,6 @@ use crate::t;
 const BRACKET: ShapeStyle = ShapeStyle::stroke(Layer::Spans, Paint::Muted).opacity_percent(70);
 /// Maximum distance from a lane to its bracket, in pixels.
 const MAX_BRACKET_OFFSET: f64 = 17.0;
-/// Height of the ends of a bracket, in pixels.
 const BRACKET_HEIGHT: f64 = 4.0;
 /// The positions that are tried for a bracket's label, as fractions of its width.
 const LABEL_POSITIONS: [f64; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
@@ -54,7 +53,7 @@ impl Plot<'_> {
         )
     }
 
-    /// Returns whether a message is folded. `sent_in` is the number of the event that sent it.
+    /// `sent_in` is the number of the event that sent the message.
     fn folds(&self, kind: MessageKind, has_entries: bool, sent_in: u64) -> bool {
         if self.unfolds_heartbeats {
             return false;
@@ -65,6 +64,7 @@ impl Plot<'_> {
 
         match kind {
             MessageKind::AppendEntries => !has_entries && cause.tag == EventTag::Deadline,
+            // A reply is folded along with the heartbeat whose delivery caused it.
             MessageKind::AppendEntriesReply => self.is_folded(cause),
             _ => false,
         }

@@ -10,7 +10,6 @@ use super::{Highlight, Plot, term_paint};
 use crate::selection::{Selection, lane_of};
 use crate::t;
 
-/// Width of the narrowest role bar that is drawn, in pixels.
 const MIN_BAR_WIDTH: f64 = 0.3;
 /// Width that a leader's bar must exceed to get a label, in pixels.
 const MIN_WIDTH_FOR_LABEL: f64 = 96.0;
@@ -27,7 +26,6 @@ const DOWN_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Activity, Paint::Muted)
     .opacity_percent(80)
     .dashed();
 
-/// Draws the time axis, the lanes and the roles.
 pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight, now: Time) {
     draw_axis(list, plot.window);
 
@@ -49,9 +47,9 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight
 }
 
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
-/// thin for a follower, and dashed while the server is down.
+/// thin for a follower, and dashed while the server is down. It is faint during a pause.
 fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
-    // A bar ends at the next change on its lane, so each is drawn one change late.
+    // A bar ends at the next change on its lane, so `open` holds each lane's latest change until then.
     let mut open: Vec<Option<RoleChange>> = Vec::new();
     let end_of_window = plot.window.from + plot.window.span;
     for change in plot.event_index.role_changes().iter() {
@@ -74,7 +72,6 @@ fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
     }
 }
 
-/// Draws the bar that starts at `change` and ends at `end_x`.
 fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, end_x: f64) {
     let Some(y) = plot.y_of(lane_of(change.server)) else {
         return;

@@ -20,14 +20,16 @@ const HEIGHT: f64 = 16.0;
 const PADDING: f64 = 12.0;
 /// Distance from the middle of a badge to the baseline of its text, in pixels.
 const BASELINE_OFFSET: f64 = 4.0;
-/// Width of the outline of a hollow badge, in pixels.
 const OUTLINE_WIDTH: f64 = 1.2;
 
 /// The shape behind a label, as in the cluster view.
 #[derive(Clone, Copy)]
 pub(super) enum Badge {
+    /// A pill in this color, with text in the color of the background.
     Filled(Paint),
+    /// The outline of a pill, in the same color as its text.
     Hollow(Paint),
+    /// A solid rectangle in the foreground color.
     Refusal,
     /// Gray text without an outline.
     Note,
@@ -92,7 +94,8 @@ pub(super) struct LabelPlacer {
 }
 
 impl LabelPlacer {
-    /// Centers `text` on the first of `positions` that is free, and returns that position.
+    /// Centers `text` on the first of `positions` that is free, and returns that position. Draws
+    /// nothing if they are all taken or out of view.
     pub(super) fn place(
         &mut self,
         list: &mut DisplayList,
@@ -127,6 +130,7 @@ impl LabelPlacer {
 
 /// Estimates the width of the badge for `text`, which must fit closely even if it is one word.
 pub(super) fn badge_width(text: &str) -> f64 {
+    // Approximate widths of narrow, slim, wide and ordinary characters, in units of the font size.
     let ems = text.chars().map(|letter| match letter {
         ' ' | 'i' | 'j' | 'l' | 'I' | ':' | ',' | '’' => 0.27,
         'f' | 'r' | 't' | '1' => 0.4,
@@ -149,6 +153,7 @@ pub(super) fn along_arrow(plot: &Plot<'_>, near: Point, far: Point) -> Vec<Point
     // In low rows, the clearance shrinks so that a step's height remains between two lanes.
     let row = plot.row_height();
     let clearance = LANE_CLEARANCE.min(row / 2.0 - STEP / 2.0);
+    // A lane's line runs through the middle of its row.
     let is_between_lanes = |y: f64| ((y - AXIS_HEIGHT) % row - row / 2.0).abs() >= clearance;
 
     let rise = (far.y - near.y).abs();

@@ -1,4 +1,5 @@
-//! The words for the events in view, which are those of the cluster view.
+//! The *words* for the events in view: the text on each message, and the labels on servers and
+//! clients. They are the same as in the cluster view.
 //!
 //! The event index is too compact to hold words, so the transcript replays the events in view. It
 //! keeps its place, and following a playing run costs one step for each new event.
@@ -21,14 +22,12 @@ const NEARBY_EVENTS: u64 = 2_000;
 #[derive(Default)]
 pub struct Transcript(Option<Replay>);
 
-/// The words for one event.
 pub(super) struct EventWords {
     /// The words on the message that was delivered or lost.
     pub(super) message: Option<MessageWords>,
     pub(super) labels: Vec<Label>,
 }
 
-/// A replay of part of a run, with the words for each of its recent events.
 pub(super) struct Replay {
     /// The user's actions in the run that is replayed.
     actions: Vec<RunAction>,
@@ -36,6 +35,7 @@ pub(super) struct Replay {
     narrator: Narrator,
     /// The events just before the cursor.
     events: VecDeque<EventWords>,
+    /// The words of the messages in flight at the cursor. They move to `events` when a message ends.
     in_flight: Vec<(MessageId, MessageWords)>,
 }
 

@@ -85,6 +85,7 @@ impl Announcer {
             return;
         }
 
+        // Drop the least decisive labels first. `collected` has at most one of each kind.
         for kind in OUTCOMES.iter().chain(&REASONS).rev() {
             if self.collected.len() > MAX_LABELS {
                 self.collected.retain(|(other, _)| other != kind);

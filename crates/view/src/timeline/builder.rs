@@ -3,18 +3,17 @@
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::{MarkKind, Run, RunMark};
 use raftworks_sim::Term;
 
-use super::{
-    Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH, end_us,
-};
+use super::{Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH};
 use crate::markup::number::tenths;
 use crate::markup::term_colors::term_class;
 
-/// Width below which a band is dropped as invisible.
+/// Width below which a band is dropped as invisible, in timeline units.
 const MIN_BAND_WIDTH: f64 = 0.5;
 
 /// Minimum distance between two ticks, in timeline units.
@@ -27,14 +26,16 @@ const MAX_MILESTONES: usize = 60;
 /// since the previous one, so it stays cheap in a long run.
 #[derive(Default)]
 pub struct TimelineBuilder {
-    /// The time range that is drawn.
     clip: Clip,
     /// The player's generation counter, which identifies the run.
     generation: u64,
-    end_us: u64,
-    /// Number of marks processed, and the last of them, to detect changes to the history.
-    processed: usize,
-    last: Option<RunMark>,
+    /// The positions in `bands`, `commits` and `milestones` are valid only for this axis.
+    axis: Axis,
+    /// Number of the run's marks (its notable events) that have been added.
+    mark_count: usize,
+    /// The last of those marks, kept to detect that the history has changed.
+    last_mark: Option<RunMark>,
+    /// The last band is still open: its width is 0 until the next one begins.
     bands: Vec<TermBand>,
     /// Highest term that had a leader.
     last_led_term: Term,
@@ -42,18 +43,57 @@ pub struct TimelineBuilder {
     milestones: VecDeque<Milestone>,
 }
 
+/// The times at the left and right edges of the timeline.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+struct Axis {
+    left_us: u64,
+    right_us: u64,
+}
+
+impl Axis {
+    /// Covers `clip`. If the clip has no end, the axis grows with `run`.
+    fn new(clip: Clip, run: &Run) -> Axis {
+        let left_us = clip.start_us;
+        if let Some(right_us) = clip.end_us {
+            return Axis { left_us, right_us };
+        }
+
+        // The run may be too short to reach the start of the clip.
+        let unclipped_us = super::end_us(run);
+        let right_us = if unclipped_us > left_us {
+            unclipped_us
+        } else {
+            left_us.saturating_add(INITIAL_SPAN_US)
+        };
+        Axis { left_us, right_us }
+    }
+
+    fn contains(self, time_us: u64) -> bool {
+        (self.left_us..=self.right_us).contains(&time_us)
+    }
+
+    /// Converts a time to timeline units. A time beyond an edge maps to that edge.
+    fn x_of(self, time_us: u64) -> f64 {
+        let offset_us = time_us.clamp(self.left_us, self.right_us) - self.left_us;
+        offset_us as f64 / (self.right_us - self.left_us) as f64 * WIDTH
+    }
+}
+
 /// A row of vertical ticks of height 1, as SVG path data.
 #[derive(Default)]
 struct Ticks {
     path: String,
-    last: Option<f64>,
+    last_x: Option<f64>,
 }
 
 impl Ticks {
     fn add(&mut self, x: f64) {
-        if self.last.is_none_or(|last| x - last >= MIN_TICK_SPACING) {
+        if self
+            .last_x
+            .is_none_or(|last_x| x - last_x >= MIN_TICK_SPACING)
+        {
             let _ = write!(self.path, "M{} 0v1", tenths(x));
-            self.last = Some(x);
+            self.last_x = Some(x);
         }
     }
 }
@@ -73,69 +113,50 @@ impl TimelineBuilder {
     ///
     /// Starts over if `generation`, the time span or the run's history has changed.
     pub fn update(&mut self, run: &Run, generation: u64) -> TimelineView {
-        let start_us = self.clip.start_us;
-        let end_us = self.clip.end_us.unwrap_or_else(|| match end_us(run) {
-            end_us if end_us > start_us => end_us,
-            _ => start_us.saturating_add(INITIAL_SPAN_US),
-        });
-        if (self.generation, self.end_us) != (generation, end_us) || !self.is_prefix_of(run) {
+        let axis = Axis::new(self.clip, run);
+        if self.generation != generation || self.axis != axis || !self.is_prefix_of(run) {
             *self = TimelineBuilder {
                 clip: self.clip,
                 generation,
-                end_us,
+                axis,
                 ..TimelineBuilder::default()
             };
         }
 
-        let x_of = |us: u64| {
-            let offset_us = us.clamp(start_us, end_us) - start_us;
-            offset_us as f64 / (end_us - start_us) as f64 * WIDTH
-        };
-        for mark in run.marks_from(self.processed) {
-            self.add_mark(mark, x_of(mark.time.0));
-            self.processed += 1;
-            self.last = Some(*mark);
+        for mark in run.marks_from(self.mark_count) {
+            self.add_mark(mark);
         }
-
-        let mut view = self.view(x_of(run.frontier_time().0));
-        if !Downtime::is_measurable(run.world()) {
-            return view;
-        }
-
-        // Outages merge across a gap that is too narrow to see.
-        for outage in run.downtime().outages() {
-            let from = x_of(outage.start.0);
-            let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
-            match view.downtime.last_mut() {
-                Some(last) if from - last.end < MIN_BAND_WIDTH => last.end = to,
-                _ if to - from >= MIN_BAND_WIDTH => view.downtime.push(from..to),
-                _ => {}
-            }
-        }
-        view
+        self.view(run)
     }
 
-    /// Returns whether `run` still has the last processed mark at the same index.
+    /// Compares only the last mark that was added, rather than the whole history.
     fn is_prefix_of(&self, run: &Run) -> bool {
-        let Some(last) = &self.last else {
+        let Some(last_mark) = &self.last_mark else {
             return true;
         };
-        run.marks_from(self.processed - 1).next() == Some(last)
+        run.marks_from(self.mark_count - 1).next() == Some(last_mark)
     }
 
-    fn add_mark(&mut self, mark: &RunMark, x: f64) {
-        if (self.clip.start_us..=self.end_us).contains(&mark.time.0) {
+    fn add_mark(&mut self, mark: &RunMark) {
+        self.mark_count += 1;
+        self.last_mark = Some(*mark);
+
+        let x = self.axis.x_of(mark.time.0);
+        if self.axis.contains(mark.time.0) {
             if mark.kind == MarkKind::Commit {
                 self.commits.add(x);
             }
             self.add_milestone(mark, x);
         }
+
+        // A leader that was elected before the left edge can still lead after it.
         if mark.kind == MarkKind::Leader {
             self.begin_band(mark.term, x);
         }
     }
 
-    /// Records a milestone if `mark` is notable. Of consecutive elections, only the first counts.
+    /// Records a milestone if `mark` deserves a label. An election does only if the previous
+    /// milestone is of another kind.
     fn add_milestone(&mut self, mark: &RunMark, x: f64) {
         let last = self.milestones.back().map(|milestone| milestone.kind);
         let kind = match mark.kind {
@@ -159,6 +180,7 @@ impl TimelineBuilder {
     }
 
     fn begin_band(&mut self, term: Term, x: f64) {
+        // Delayed votes can elect a leader after a later term already has one.
         if term < self.last_led_term {
             return;
         }
@@ -183,23 +205,49 @@ impl TimelineBuilder {
         }
     }
 
-    fn view(&self, end: f64) -> TimelineView {
+    fn view(&self, run: &Run) -> TimelineView {
+        let frontier = self.axis.x_of(run.frontier_time().0);
+
         let mut bands = self.bands.clone();
         if let Some(last) = bands.last_mut() {
-            last.width = end - last.x;
+            last.width = frontier - last.x;
         }
         bands.retain(|band| band.width >= MIN_BAND_WIDTH);
 
         TimelineView {
             milestones: self.milestones.iter().copied().collect(),
             bands,
-            downtime: Vec::new(),
+            downtime: outages(run, self.axis, frontier),
             commits: self.commits.path.clone(),
-            start_us: self.clip.start_us,
-            end_us: self.end_us,
-            frontier: end,
+            start_us: self.axis.left_us,
+            end_us: self.axis.right_us,
+            frontier,
         }
     }
+}
+
+/// Returns the outages that are wide enough to see, in timeline units. One that has not ended
+/// extends to `frontier`, the position of the last simulated event.
+fn outages(run: &Run, axis: Axis, frontier: f64) -> Vec<Range<f64>> {
+    if !Downtime::is_measurable(run.world()) {
+        return Vec::new();
+    }
+
+    let mut spans: Vec<Range<f64>> = Vec::new();
+    for outage in run.downtime().outages() {
+        let from = axis.x_of(outage.start.0);
+        let to = outage.end.map_or(frontier, |end| axis.x_of(end.0));
+
+        // Outages merge across a gap that is too narrow to see.
+        if let Some(last) = spans.last_mut()
+            && from - last.end < MIN_BAND_WIDTH
+        {
+            last.end = to;
+        } else if to - from >= MIN_BAND_WIDTH {
+            spans.push(from..to);
+        }
+    }
+    spans
 }
 
 #[cfg(test)]
@@ -270,7 +318,8 @@ mod tests {
             "servers 3\nclient pause 0ms\nuntil 1s\n",
             60_000_000,
         ));
-        assert!(view.commits.matches('M').count() <= 601);
+        let max_ticks = (WIDTH / MIN_TICK_SPACING) as usize + 1;
+        assert!(view.commits.matches('M').count() <= max_ticks);
         assert!(view.end_us >= 60_000_000 && view.frontier <= WIDTH);
     }
 

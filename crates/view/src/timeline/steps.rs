@@ -34,6 +34,7 @@ pub enum ReplayStart {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Steps {
     holds: Vec<Hold>,
+    /// The start of the clip, before which no replay begins.
     start_us: u64,
     /// Number of captions found, including those outside the clip.
     found: u32,
@@ -49,7 +50,9 @@ impl Steps {
         }
 
         let end_us = clip.end_us.unwrap_or(u64::MAX);
-        let (ahead, is_complete) = look_ahead(run, end_us);
+        let mut ahead = run.fork();
+        ahead.seek(run.frontier());
+        let gave_up_at = simulate_captions(&mut ahead, end_us);
 
         let captions = || ahead.marks().filter(|mark| mark.kind == MarkKind::Caption);
         let holds = captions().map(|mark| Hold {
@@ -63,7 +66,7 @@ impl Steps {
             holds: holds.filter(is_in_clip).collect(),
             start_us: clip.start_us,
             found: captions().count() as u32,
-            gave_up_at: (!is_complete).then(|| ahead.moment()),
+            gave_up_at,
         }
     }
 
@@ -122,23 +125,23 @@ impl Steps {
     }
 }
 
-/// Simulates a copy of `run` until no further caption is expected. Returns it, and whether it got
-/// that far within the limit.
-fn look_ahead(run: &Run, end_us: u64) -> (Run, bool) {
+/// Advances `run` until no further caption is expected by `end_us`. If that takes too many events,
+/// returns the moment at which it gave up.
+fn simulate_captions(run: &mut Run, end_us: u64) -> Option<u64> {
     let written = count_written(run);
     let until = run.scenario().until;
-    let mut ahead = run.fork();
-    ahead.seek(run.frontier());
 
     for _ in 0..MAX_LOOK_AHEAD_EVENTS {
-        let is_missing_one = (caption_number(ahead.world()) as usize) < written;
-        let next = ahead.next_time().filter(|time| time.0 <= end_us);
+        // A caption that waits for a trigger can appear after the scenario's planned end.
+        let is_missing_one = (caption_number(run.world()) as usize) < written;
+        let next = run.next_time().filter(|time| time.0 <= end_us);
         let expects_more = next.is_some_and(|time| is_missing_one || time <= until);
-        if !(expects_more && ahead.world().has_script() && ahead.step_forward().is_some()) {
-            return (ahead, true);
+        if !expects_more || !run.world().has_script() {
+            return None;
         }
+        run.step_forward()?;
     }
-    (ahead, false)
+    Some(run.moment())
 }
 
 /// Counts the captions in the scenario's text. In a run, some may repeat or never appear.

@@ -12,7 +12,6 @@ use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
 const BAND_TOP: f64 = 22.0;
 /// Height of the term bands.
 const BAND_HEIGHT: f64 = 20.0;
-/// Radius of the corners of the track behind the bands.
 const CORNER_RADIUS: f64 = 6.0;
 /// Distance from the top of a band to the baseline of its label.
 const BAND_BASELINE: f64 = 14.5;
@@ -26,7 +25,6 @@ const OUTAGE_PADDING: f64 = 8.0;
 const LABEL_INDENT: f64 = 7.0;
 const LABEL_MARGIN: f64 = 4.0;
 const LABEL_PADDING: f64 = LABEL_INDENT + LABEL_MARGIN;
-/// The y coordinate of the baseline of the event labels.
 const LABEL_BASELINE: f64 = 13.0;
 /// The y coordinate of the top of an event's line, and of a line that ends below another label.
 const LINE_TOP: f64 = 3.0;
@@ -34,7 +32,6 @@ const SHORT_LINE_TOP: f64 = 16.0;
 /// Width below which the timeline omits event labels and ticks.
 const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
 
-/// Font size of all labels.
 const FONT_SIZE: f64 = 12.0;
 /// Upper estimate of the average character width in a label.
 const CHAR_WIDTH: f64 = 6.7;
@@ -80,12 +77,10 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     drawing.into_markup()
 }
 
-/// Converts timeline units to pixels on a timeline that is `width` pixels wide.
 fn to_px(units: f64, width: f64) -> f64 {
     units / WIDTH * width
 }
 
-/// Returns the top left corner of a band that starts at `x` timeline units.
 fn band_corner(x: f64, width: f64) -> Point {
     Point {
         x: to_px(x, width),
@@ -93,7 +88,6 @@ fn band_corner(x: f64, width: f64) -> Point {
     }
 }
 
-/// Returns an upper estimate of the width of `text`.
 fn text_width(text: &str) -> f64 {
     text.chars().count() as f64 * CHAR_WIDTH
 }
@@ -325,7 +319,6 @@ pub fn milestone_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Opti
         .map(|label| label.milestone.number)
 }
 
-/// Returns the label of a milestone.
 fn milestone_label(kind: MilestoneKind) -> &'static str {
     match kind {
         MilestoneKind::FirstLeader => t!("player-first-leader"),

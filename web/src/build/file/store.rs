@@ -65,6 +65,7 @@ pub(super) struct Store<S> {
     stage: Stage,
     passed: BTreeSet<Stage>,
     last_failure: Option<Trial>,
+    /// The stored backups. Each is under the key of its index.
     backups: Vec<Backup>,
     /// Backups that must be written before the file.
     unsaved_backups: Vec<Backup>,
@@ -206,7 +207,8 @@ impl<S: Storage> Store<S> {
 
     /// Makes the file and the stored file equal, unless that would lose either.
     fn synchronize(&mut self) {
-        if !self.write_backups() {
+        self.write_backups();
+        if !self.unsaved_backups.is_empty() {
             return;
         }
 
@@ -226,7 +228,8 @@ impl<S: Storage> Store<S> {
         let has_own_edits = self.text != self.stored && self.text.as_ref() != Some(&theirs);
         if has_own_edits && !is_starting_file(&self.source()) {
             let own = self.to_backup();
-            if !self.write_backup(&own) {
+            let is_written = self.write_backup(&own);
+            if !is_written {
                 return;
             }
             self.displaced = Some(Displaced::Conflict(own));
@@ -237,10 +240,13 @@ impl<S: Storage> Store<S> {
     }
 
     fn write_file(&mut self) {
-        if let Some(text) = &self.text
-            && self.text != self.stored
-            && self.storage.set(FILE_KEY, text)
-        {
+        let Some(text) = &self.text else { return };
+        if self.text == self.stored {
+            return;
+        }
+
+        let is_written = self.storage.set(FILE_KEY, text);
+        if is_written {
             self.stored.clone_from(&self.text);
         }
     }
@@ -266,16 +272,19 @@ impl<S: Storage> Store<S> {
         Some(backup)
     }
 
-    /// Writes the queued backups, and returns whether none is left.
-    fn write_backups(&mut self) -> bool {
-        let mut queued = std::mem::take(&mut self.unsaved_backups);
-        queued.retain(|backup| !self.write_backup(backup));
-        self.unsaved_backups = queued;
-        self.unsaved_backups.is_empty()
+    /// Writes the queued backups. Those that the storage refuses are queued again.
+    fn write_backups(&mut self) {
+        for backup in std::mem::take(&mut self.unsaved_backups) {
+            let is_written = self.write_backup(&backup);
+            if !is_written {
+                self.unsaved_backups.push(backup);
+            }
+        }
     }
 
-    /// Returns whether the storage now has a backup with this text.
+    /// Writes `backup` unless one with the same text is stored. Returns whether one is stored now.
     fn write_backup(&mut self, backup: &Backup) -> bool {
+        // Another tab may have added backups, which a stale count would overwrite.
         self.backups = self.read_backups();
         if self
             .backups
@@ -553,26 +562,54 @@ mod tests {
         }
     }
 
+    enum Action {
+        AppendLine,
+        Replace,
+        SelectStage,
+        Refresh,
+        Reload,
+        ToggleFullStorage,
+    }
+
+    impl Action {
+        const TOTAL_WEIGHT: u8 = 8;
+
+        /// Appending has three times the weight of each other action, so there are lines to lose.
+        fn from_draw(draw: u8) -> Action {
+            match draw {
+                0..=2 => Action::AppendLine,
+                3 => Action::Replace,
+                4 => Action::SelectStage,
+                5 => Action::Refresh,
+                6 => Action::Reload,
+                7 => Action::ToggleFullStorage,
+                _ => unreachable!("draws are below the total weight"),
+            }
+        }
+    }
+
     proptest! {
-        /// Each step appends a line that is unique, or does something that might lose one.
+        /// In each step, one of two tabs appends a unique line, or does something that might lose one.
         #[test]
-        fn no_saved_line_is_ever_lost(steps in prop::collection::vec((0..2usize, 0..8u8), 0..30)) {
+        fn no_saved_line_is_ever_lost(
+            steps in prop::collection::vec((0..2usize, 0..Action::TOTAL_WEIGHT), 0..30)
+        ) {
             let browser = Browser::default();
             let mut tabs = [browser.open_tab(), browser.open_tab()];
             let mut saved = Vec::new();
-            for (number, (index, action)) in steps.into_iter().enumerate() {
+            for (number, (index, draw)) in steps.into_iter().enumerate() {
                 let tab = &mut tabs[index];
-                match action {
-                    0..=2 => {
+                match Action::from_draw(draw) {
+                    Action::AppendLine => {
                         let line = format!("\n// <{number}>");
                         tab.edit(&format!("{}{line}", tab.source()));
                         saved.extend(tab.is_saved().then_some(line));
                     }
-                    3 => tab.replace("// other", Stage::Election),
-                    4 => tab.select_stage(Stage::Heartbeats),
-                    5 => tab.refresh(),
-                    6 => *tab = browser.open_tab(),
-                    _ => browser.is_full.set(!browser.is_full.get()),
+                    Action::Replace => tab.replace("// other", Stage::Election),
+                    Action::SelectStage => tab.select_stage(Stage::Heartbeats),
+                    Action::Refresh => tab.refresh(),
+                    Action::Reload => *tab = browser.open_tab(),
+                    Action::ToggleFullStorage => browser.is_full.set(!browser.is_full.get()),
                 }
                 let reloaded = browser.open_tab();
                 let everything = backups(&reloaded).concat() + &*reloaded.source();

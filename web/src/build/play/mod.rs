@@ -94,6 +94,10 @@ impl Play {
         })
     }
 
+    fn has_started(&self) -> bool {
+        matches!(*self.phase.borrow(), Phase::Started)
+    }
+
     fn is_shown(&self) -> bool {
         self.player
             .live()
@@ -113,7 +117,7 @@ impl Play {
     /// Does what the stream asks for. Only a change to the player or a response leads here, so
     /// nothing runs while playback is paused or the page is hidden.
     fn sync(self: &Rc<Self>) {
-        if matches!(*self.phase.borrow(), Phase::Started) && !self.is_shown() {
+        if self.has_started() && !self.is_shown() {
             return;
         }
 
@@ -159,8 +163,9 @@ impl Play {
         }
     }
 
-    /// Returns the code if the worker does not have it yet, and enters [`Phase::Starting`].
-    fn take_source(self: &Rc<Self>) -> Option<String> {
+    /// Moves from [`Phase::Unsent`] to [`Phase::Starting`], and returns the code to send. Does
+    /// nothing in a later phase.
+    fn begin_starting(self: &Rc<Self>) -> Option<String> {
         let mut phase = self.phase.borrow_mut();
         let Phase::Unsent(source) = &mut *phase else {
             return None;
@@ -181,7 +186,7 @@ impl Play {
                 .receive(StreamError::Unavailable.into());
         };
 
-        let code = self.take_source().map(|source| (source, self.stage));
+        let code = self.begin_starting().map(|source| (source, self.stage));
         let play = Rc::downgrade(self);
         worker.send(&worker::Request::Play { code, request }, move |response| {
             if let Some(play) = play.upgrade() {
@@ -203,7 +208,10 @@ impl Play {
     /// Shows a new run. The first one opens Explore, unless the user has left Build meanwhile.
     fn show(self: &Rc<Self>, run: Run) {
         let saved = SavedRun::new(run, ScenarioSource::Text(String::new()));
-        if let Phase::Started = self.phase.replace(Phase::Started) {
+        let is_restart = self.has_started();
+        self.phase.replace(Phase::Started);
+
+        if is_restart {
             self.player
                 .update(|playback| playback.replace(saved, Some(HistoryStep::Restart)));
         } else if self.player.tab() == Tab::Build {
@@ -215,7 +223,9 @@ impl Play {
 
     /// Tells the user why the cluster cannot start, or cannot perform a command.
     fn refuse(&self, ending: Ending) {
-        let is_opening = !matches!(self.phase.replace(Phase::Started), Phase::Started);
+        let is_opening = !self.has_started();
+        self.phase.replace(Phase::Started);
+
         if is_opening && self.player.tab() == Tab::Build {
             if matches!(ending, Ending::Error(StreamError::Load(_))) {
                 // The tests stop at the same error, and also mark it in the editor.

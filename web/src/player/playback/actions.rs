@@ -28,9 +28,14 @@ impl Playback {
     ///
     /// An uninvited action that disturbs the cluster stops the scenario's script.
     pub fn act(&mut self, actions: Vec<Action>) {
-        if actions.is_empty() || self.origin == Origin::Finished || self.offer_to_figure(&actions) {
+        if actions.is_empty() || self.origin == Origin::Finished {
             return;
         }
+
+        if self.is_figure_button(&actions) {
+            return self.press_figure();
+        }
+        self.leave_figure_script();
 
         let challenge = &self.run.scenario().challenge;
         if !actions.iter().all(|action| challenge.permits(action)) {
@@ -41,7 +46,8 @@ impl Playback {
         }
 
         self.enter_challenge();
-        // If the script is still there, the challenge cannot start, and already says why.
+        // A script that is left over means that the challenge's preparation did not finish. The
+        // challenge's own text reports that, so no notice is needed.
         if self.run.scenario().is_challenge() && self.run.world().has_script() {
             return;
         }
@@ -59,7 +65,7 @@ impl Playback {
             has_effect |= self.last_skip_reason().is_none();
         }
 
-        // A notice about an earlier action would seem to concern this one.
+        // Replace or clear the notice: one about an earlier action would seem to concern this one.
         self.notice = match self.last_skip_reason() {
             Some(reason) if !has_effect => Some(Notice {
                 text: reason.to_string(),
@@ -68,6 +74,7 @@ impl Playback {
             _ => None,
         };
 
+        // During a partition, the user's pending request must not be retried on the other side.
         if let Some(action) = confine_user(self.run.world()) {
             self.apply_action(action);
         }

@@ -137,7 +137,8 @@ pub(in crate::player) mod tests {
         let list = player.with(|run, _| player.read(|playback| branches(&playback.tree, run)));
         assert_eq!(list.len(), 2);
         assert!(list[1].current && list[1].depth == 1);
-        let (name, at) = list[1].forked_from.clone().unwrap();
-        assert_eq!((name.as_str(), at / 1_000), (t!("branch-original"), 800));
+        let fork = list[1].forked_from.clone().unwrap();
+        assert_eq!(fork.parent_name, t!("branch-original"));
+        assert_eq!(fork.time_us / 1_000, 800);
     }
 }

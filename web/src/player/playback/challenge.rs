@@ -9,14 +9,18 @@ use raftworks_view::timeline::Stop;
 use super::Playback;
 
 impl Playback {
-    /// Returns to before the setback at `moment`. A near miss may only need more moves, so it keeps
-    /// the last one. Anything else undoes the last move before `moment`, and all later ones.
+    /// Returns to before the near miss or loss at `moment`, by undoing the last move before it and
+    /// all later ones.
+    ///
+    /// A near miss may only need further moves, so the move before it is redone, unless the user's
+    /// latest move was itself the mistake.
     pub fn go_back_before(&mut self, moment: u64) {
         self.pause();
 
         let is_near_miss = Outcome::of(self.run.world()) == Some(Outcome::Missed(moment));
         // A move is itself the mistake if it fails at once, or is a request with the wrong result.
-        let is_mistake = |last: &RunAction| last.number + 1 >= moment || is_request(&last.action);
+        let is_mistake =
+            |last: &RunAction| last.number + 1 >= moment || is_read_or_write(&last.action);
         let keeps_move = is_near_miss && !self.undoable_actions().iter().any(is_mistake);
 
         while self.run.moment() >= moment {
@@ -44,7 +48,8 @@ impl Playback {
         progress.is_some_and(|progress| progress.is_demonstration)
     }
 
-    /// Shows the solution's next move if it is due. Otherwise plays up to that move or to `change`.
+    /// Shows the solution's next move if it is the next event. Otherwise plays up to that move or to
+    /// `change`, the time of the cluster's next change, whichever comes first.
     pub(super) fn step_through_solution(&mut self, change: Time) {
         let mut actions = self.run.actions().iter();
         let next = actions.find(|next| next.number >= self.run.moment() && next.time <= change);
@@ -55,7 +60,8 @@ impl Playback {
             return self.play_to(Stop::Event { moment, time });
         }
 
-        // Cutting both directions of a link takes two actions, but is one move.
+        // Cutting both directions of a link takes two actions, but is one move. So also show an
+        // action that follows directly, if it leaves the number of moves unchanged.
         let is_followed = actions.next().is_some_and(|next| next.number == moment + 1);
         let moves =
             |world: &ScenarioWorld| world.challenge_progress().map(|progress| progress.moves);
@@ -78,7 +84,7 @@ impl Playback {
     }
 }
 
-fn is_request(action: &Action) -> bool {
+fn is_read_or_write(action: &Action) -> bool {
     use Action::{Read, ReadOnce, Write, WriteOnce};
     matches!(
         action,

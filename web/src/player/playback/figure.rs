@@ -1,4 +1,7 @@
-//! Plays a [`Figure`]: from one step to the next, and with idle heartbeats while it waits.
+//! Plays a [`Figure`]: an embed whose button moves a scenario from one step to the next.
+//!
+//! While a figure waits at a step, it may *idle*: the script is stopped, and a stretch of heartbeats
+//! plays in a loop. Pressing the button returns to the scripted run, so waiting changes no outcome.
 
 use std::rc::Rc;
 
@@ -44,26 +47,27 @@ impl Playback {
                 self.return_to(&figure.steps[index]);
                 self.play_to_step(&figure.steps[index + 1]);
             }
-            _ => self.reset_figure(),
+            Some((_, Phase::At(_) | Phase::Unscripted)) | None => self.reset_figure(),
         }
     }
 
-    /// Presses the button if `actions` are equivalent to it, and returns whether they are. Any
-    /// others end the script, and the cluster runs on by itself.
-    pub(super) fn offer_to_figure(&mut self, actions: &[Action]) -> bool {
-        match self.figure() {
-            None => return false,
-            Some((figure, Phase::At(index)))
-                if figure.steps[index].invited.as_slice() == actions =>
-            {
-                self.press_figure();
-                return true;
-            }
-            Some((_, Phase::Unscripted)) => {}
-            Some(_) => self.apply_action(Action::TakeOver),
+    /// Returns whether `actions` do what the figure's button would do at the current step.
+    pub(super) fn is_figure_button(&self, actions: &[Action]) -> bool {
+        let Some((figure, Phase::At(index))) = self.figure() else {
+            return false;
+        };
+        figure.steps[index].invited.as_slice() == actions
+    }
+
+    /// In a figure, ends the script and lets the cluster run on by itself.
+    pub(super) fn leave_figure_script(&mut self) {
+        let Some((_, phase)) = self.figure() else {
+            return;
+        };
+        if phase != Phase::Unscripted {
+            self.apply_action(Action::TakeOver);
         }
         self.play();
-        false
     }
 
     /// Stops at the current step, except for its heartbeats.
@@ -99,7 +103,7 @@ impl Playback {
         }
     }
 
-    /// Moves to `step` in the scripted run, and discards the detour and the user's actions.
+    /// Moves to `step` in the scripted run, and discards any idling and the user's actions.
     fn return_to(&mut self, step: &FigureStep) {
         if !self.run.actions().is_empty() {
             self.run = scripted_run(&self.run);
@@ -125,6 +129,9 @@ mod tests {
 
     use super::*;
     use crate::player::Player;
+
+    const FRAMES_PER_WAIT: u32 = 20;
+    const IS_SELF_PACED: bool = false;
 
     /// Calls `check` with each figure of the article and the questions, and its file name.
     fn for_each_figure(check: fn(&mut Playback, &str)) {
@@ -154,21 +161,26 @@ mod tests {
         for_each_figure(|playback, name| {
             let (figure, _) = playback.figure().unwrap();
             let mut scripted = scripted_run(&playback.run);
+            // From no wait at all to one that is long enough for the heartbeats to loop.
             for wait_ms in [0.0, 370.0, 4_100.0, 90_000.0] {
                 for (index, step) in figure.steps.iter().enumerate() {
                     scripted.seek(step.hold.moment);
                     let digest = playback.run.world().digest();
                     assert_eq!(digest, scripted.world().digest(), "{name}");
 
-                    for _ in 0..20 {
-                        playback.advance(wait_ms / 20.0, false, &|| false);
+                    for _ in 0..FRAMES_PER_WAIT {
+                        playback.advance(
+                            wait_ms / f64::from(FRAMES_PER_WAIT),
+                            IS_SELF_PACED,
+                            &|| false,
+                        );
                     }
                     assert_eq!(figure.phase(&playback.run), Phase::At(index), "{name}");
                     assert_eq!(servers(&playback.run), servers(&scripted), "{name}");
 
                     playback.press_figure();
                     if playback.has_stop() {
-                        playback.advance(60_000.0, false, &|| false);
+                        playback.advance(60_000.0, IS_SELF_PACED, &|| false);
                     }
                 }
             }
@@ -184,7 +196,7 @@ mod tests {
                 playback.act(vec![crash_or_restart(playback.run.world(), id)]);
             }
             assert_eq!(playback.run.world().leader(), None, "{name}");
-            playback.advance(20_000.0, false, &|| false);
+            playback.advance(20_000.0, IS_SELF_PACED, &|| false);
             assert!(playback.run.world().leader().is_some(), "{name}");
             assert_eq!(playback.figure().unwrap().1, Phase::Unscripted, "{name}");
         });

@@ -33,7 +33,8 @@ impl Playback {
 
     /// [Replaces](Playback::replace) the run with the unplayed `run` of `link`.
     ///
-    /// The browser's Back button leads to links into the current tree. These keep the branches.
+    /// The browser's Back button opens links to earlier states of the current run or its branches.
+    /// A link with the same scenario and seed therefore keeps the branches.
     pub(in crate::player) fn open_link(
         &mut self,
         link: &ShareLink,
@@ -46,6 +47,7 @@ impl Playback {
             return self.replace(linked, step);
         }
 
+        // The link has this scenario and seed, so keep the branches, which loading would discard.
         let tree = self.tree.clone();
         if self.run.actions() == link.actions {
             // It is the same run, so its redo stack still applies.

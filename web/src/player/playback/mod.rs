@@ -59,10 +59,12 @@ pub struct Playback {
     pub speed: Speed,
     /// The reason why time stands still, if it does.
     wait: Option<Wait>,
+    /// Survives a pause, so that Play continues toward it.
     destination: Option<Destination>,
     clip: clip::ClipState,
+    /// The steps of the run, if it is played by the single button of an embed.
     figure: Option<Rc<Figure>>,
-    /// Whether a figure plays its heartbeats without being asked.
+    /// Whether `figure` loops its heartbeats by itself at a step. Ignored without a figure.
     figure_idles: bool,
 
     /// The user's answers and bets.
@@ -97,6 +99,7 @@ enum Wait {
     /// The user has selected a message. Playback continues if they drop it.
     Selection,
     /// A seek needs events that take long to simulate, or that a worker has yet to deliver.
+    /// Playback continues afterward if `then_plays` is set.
     Seek { target: Position, then_plays: bool },
 }
 
@@ -113,7 +116,8 @@ enum Destination {
 /// A message for the user.
 pub(super) struct Notice {
     pub(super) text: String,
-    /// The screen time at which the notice goes, if it is true only around the playhead.
+    /// The [screen time](Pacer::screen_ms) at which the notice disappears. A notice that has one
+    /// concerns the current position, so a seek removes it too.
     expiry_ms: Option<f64>,
 }
 

@@ -125,15 +125,11 @@ impl Playback {
             }
         }
 
-        let now_ms = self.pacer.screen_ms();
-        self.notice.take_if(|notice| {
-            notice
-                .expiry_ms
-                .is_some_and(|expiry_ms| expiry_ms <= now_ms)
-        });
+        self.drop_expired_notice();
 
         while self.wait.is_none() {
-            // A rewind ends the frame, which a short loop at a high speed would otherwise fill.
+            // A figure may rewind to repeat its heartbeats. That ends the frame, which a short loop
+            // at a high speed would otherwise fill.
             let moment = self.run.moment();
             self.steer_figure();
             if self.wait.is_some() || self.run.moment() < moment {
@@ -166,7 +162,8 @@ impl Playback {
 
     /// Passes the labels of a frame of `wall_ms` to the announcer.
     pub(in crate::player) fn announce(&mut self, wall_ms: f64, tab: Tab) {
-        // A loop would talk forever over the page that embeds it. An application draws no labels.
+        // A looping clip would keep a screen reader talking over the page that embeds it. A cluster
+        // that runs an application draws no labels.
         if self.clip().looping || self.run.scenario().cluster.application.is_some() {
             return;
         }
@@ -193,7 +190,15 @@ impl Playback {
         }
     }
 
-    /// Tells the pacer how fast to play, and where to stop.
+    fn drop_expired_notice(&mut self) {
+        let now_ms = self.pacer.screen_ms();
+        self.notice.take_if(|notice| {
+            notice
+                .expiry_ms
+                .is_some_and(|expiry_ms| expiry_ms <= now_ms)
+        });
+    }
+
     fn plan(&self) -> Plan {
         let stop = match &self.destination {
             Some(Destination::Step(hold) | Destination::Replay(hold, _)) => Some(Stop::Event {

@@ -14,7 +14,8 @@ use super::Playback;
 pub struct Prompts {
     /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
     pub is_interactive: bool,
-    /// Whether the user has left the invitations before the next caption to the scenario.
+    /// Whether the user has declined an invitation. The scenario then performs invited actions
+    /// itself, until the next caption or seek clears the flag.
     pub(super) is_skipping: bool,
     /// Questions are compared by pointer, which stays the same when the run passes one again.
     answers: Vec<(Arc<QuizQuestion>, Answer)>,
@@ -93,11 +94,15 @@ impl Playback {
     /// Reveals the answer to an open question, or else skips the current bet or invitation and
     /// resumes playback.
     pub fn skip_prompt(&mut self) {
-        if !self.reveal_answer() {
-            self.prompts.is_skipping |= self.is_invited();
-            self.pacer.skip_reading();
-            self.play();
+        if let Some(question) = self.open_question() {
+            return self.prompts.set_answer(&question, Answer::Revealed);
         }
+
+        if self.is_invited() {
+            self.prompts.is_skipping = true;
+        }
+        self.pacer.skip_reading();
+        self.play();
     }
 
     /// Returns whether the next event is an action that playback leaves to the user.
@@ -105,16 +110,8 @@ impl Playback {
         self.prompts.waits_at_invitations() && self.run.world().invitation().is_some()
     }
 
-    /// Shows the answer to the current question. Returns `false` if there is no open question.
-    pub(super) fn reveal_answer(&mut self) -> bool {
-        let Some(question) = self.open_question() else {
-            return false;
-        };
-        self.prompts.set_answer(&question, Answer::Revealed);
-        true
-    }
-
-    fn open_question(&self) -> Option<Arc<QuizQuestion>> {
+    /// Returns the question of the current caption, unless it has been answered.
+    pub(super) fn open_question(&self) -> Option<Arc<QuizQuestion>> {
         let caption = self.run.world().caption()?;
         caption
             .question

@@ -58,6 +58,8 @@ impl Playback {
         let clip = self.clip();
         let end_us = clip.end_us.unwrap_or(u64::MAX);
         let target = match target {
+            // Time 0 is left out: in a run without a clip, seeking there includes the events at that
+            // time, whereas `seek_start` stops before them.
             Position::Time(time_us @ 1..) if time_us <= clip.start_us => return self.seek_start(),
             Position::Time(time_us) => Position::Time(time_us.min(end_us)),
             Position::Moment(_) => target,
@@ -69,7 +71,7 @@ impl Playback {
             _ => self.run.world().now().0,
         };
 
-        // The time of a moment is known only now.
+        // A `Position::Moment` can be checked against the clip only now that its time is known.
         if time_us < clip.start_us {
             return self.seek_start();
         }
@@ -123,7 +125,8 @@ impl Playback {
 
 /// Moves `run` toward `target`. Returns `false` if it can get closer later.
 fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> bool) -> bool {
-    // Checkpoints make seeking quick up to the frontier. Only new events need a budget.
+    // Checkpoints make seeking quick up to the frontier, the last event simulated so far. Only new
+    // events need a budget.
     let frontier = run.frontier();
     match target {
         Position::Moment(moment) => run.seek(moment.min(frontier)),

@@ -1,14 +1,15 @@
 //! Moves through a narrated run step by step: Next, Back and Replay.
 //!
 //! Next plays up to the following caption and pauses there, so a caption is read beside the state
-//! that it describes.
+//! that it describes. A *step* is the stretch of events that leads to a caption, and a [`Hold`] is
+//! the position at which it ends.
 
 use std::rc::Rc;
 
 use raftworks_scenario::Run;
 use raftworks_view::timeline::steps::{Hold, ReplayStart, Steps};
 
-use super::{Destination, Playback, Position};
+use super::{Answer, Destination, Playback, Position};
 
 /// The user's position among the steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,16 +65,23 @@ impl Playback {
             self.skip();
             return true;
         }
-        if !self.is_between_steps() && self.reveal_answer() {
+        if !self.is_between_steps()
+            && let Some(question) = self.open_question()
+        {
+            self.prompts.set_answer(&question, Answer::Revealed);
             return true;
         }
         let Some(end) = self.steps().next(self.run.moment()) else {
             return false;
         };
 
-        // Only an invitation that the user has seen and declined is left to the scenario.
+        // Pressing Next while paused at an invitation declines it, so the scenario performs the
+        // action. During playback, the user has yet to see the invitation.
         let playhead = self.playhead();
-        self.prompts.is_skipping |= !playhead.playing && self.is_invited();
+        if !playhead.playing && self.is_invited() {
+            self.prompts.is_skipping = true;
+        }
+
         self.head_for(Destination::Step(end));
         if playhead.playing || end.time_us <= playhead.time_us {
             self.skip();
@@ -164,6 +172,11 @@ mod tests {
     use super::*;
     use crate::player::Player;
 
+    const FRAME_MS: f64 = 16.0;
+    /// The longest acceptable step of any scenario, and of a chapter, as the user watches it.
+    const MAX_STEP_MS: f64 = 35_000.0;
+    const MAX_CHAPTER_STEP_MS: f64 = 15_000.0;
+
     const LESSON: &str = "servers 5\nuntil 3s\nat 400ms say \"One.\"\n\
         then after 50ms ask \"Two?\" right \"Yes\" wrong \"No\" because \"It is.\"\n\
         then invite crash followers\nthen invite crash followers\n\
@@ -183,9 +196,9 @@ mod tests {
     fn finish(player: &Player) -> f64 {
         let mut now_ms = 0.0;
         while player.playhead().playing {
-            now_ms += 16.0;
-            player.advance(16.0);
-            assert!(now_ms < 35_000.0, "no pause after {}", caption(player));
+            now_ms += FRAME_MS;
+            player.advance(FRAME_MS);
+            assert!(now_ms < MAX_STEP_MS, "no pause after {}", caption(player));
         }
         now_ms
     }
@@ -220,12 +233,13 @@ mod tests {
 
     #[test]
     fn next_pauses_at_the_same_points_whether_it_plays_or_skips() {
+        // The caption, the time in milliseconds and the number of crashed servers.
         let expected = [
             ("Two?", 450, 0),
-            ("Two?", 450, 0),
+            ("Two?", 450, 0), // Next has revealed the answer.
             ("Three.", 500, 2),
             ("Four.", 500, 2),
-            ("Four.", 530, 2),
+            ("Four.", 530, 2), // Playback waits at the last invitation.
             ("Five.", 580, 3),
         ];
         let expected = expected.map(|(text, time_ms, down)| (text.to_owned(), time_ms, down));
@@ -294,7 +308,7 @@ mod tests {
                 // Outside the course, one step can span several elections.
                 let step_ms = finish(&player);
                 if scenarios::chapter(file.key).is_some() {
-                    assert!(step_ms < 15_000.0, "{}", caption(&player));
+                    assert!(step_ms < MAX_CHAPTER_STEP_MS, "{}", caption(&player));
                 }
                 let number = player.read(Playback::step_position).number;
                 assert!(number - reached <= 1, "{}", caption(&player));

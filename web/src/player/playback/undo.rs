@@ -20,9 +20,11 @@ const MAX_REPLACED_RUNS: usize = 16;
 /// The part of a tab's undo history that is not in its run.
 #[derive(Default)]
 pub(super) struct History {
-    /// The actions that were opened with the run. Undoing the opening undoes them too.
+    /// The actions that the run already had when it replaced another. They cannot be undone one by
+    /// one: Undo returns to the replaced run instead.
     inherited: Vec<RunAction>,
-    /// Lists of actions that were performed by one command.
+    /// The actions of each command that performed more than one. They are looked up by value, so a
+    /// group stays valid when its actions are undone and redone.
     groups: Vec<Vec<RunAction>>,
     /// The runs that Undo returns to, the most recent last.
     earlier: Vec<ReplacedRun>,
@@ -68,7 +70,8 @@ impl Playback {
 
         if self.run.actions().last() != Some(last) {
             self.fork_if_in_past(&t!("branch-without", action = last.action));
-            // The undone actions follow the later ones, so they stay with the old branch.
+            // The redo stack builds on the actions after the playhead, so it stays with them in the
+            // old branch.
             self.undone.clear();
         }
 
@@ -121,7 +124,8 @@ impl Playback {
         self.seek(Position::Moment(self.run.moment()));
     }
 
-    /// Returns the actions of the last command before the playhead.
+    /// Returns the actions of the last command before the playhead. There are none if that command
+    /// is inherited, or is part of a challenge's solution.
     pub(super) fn undoable_actions(&self) -> Vec<RunAction> {
         let actions = self.run.actions();
         let count = actions.partition_point(|action| action.number < self.run.moment());
@@ -239,8 +243,11 @@ impl Playback {
     }
 }
 
-/// Returns the length of a step whose grouping is unknown, as after a reload. An action belongs
-/// together with the takeover before it, or the end of retries after it, that it caused.
+/// Returns the number of actions in a step that has no recorded group, as after a reload. `pair` is
+/// the next two actions to undo or redo, in the order of the run.
+///
+/// [`Playback::act`] may insert `TakeOver` directly before the user's action, or `StopRetrying`
+/// directly after it. The two then form one step.
 fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
     let is_one_step = pair.is_some_and(|[first, second]| {
         let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;

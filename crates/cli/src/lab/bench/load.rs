@@ -23,6 +23,7 @@ impl PrintableReport for LoadReport {
             rows.push(row);
         }
 
+        // A verdict takes the place of the description.
         let notes = match self.verdict() {
             Some(_) => Vec::new(),
             None => vec![self.describe()],
@@ -48,6 +49,7 @@ impl PrintableReport for LoadReport {
         records
     }
 
+    /// Fails if nothing was measured, or if no rate was below the knee, where the cluster saturates.
     fn verdict(&self) -> Option<ReportVerdict> {
         match (self.failure, self.last_below_knee()) {
             (Some(reason), _) => Some(nothing_measured(reason)),

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use clap::builder::PossibleValuesParser;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use raftworks_labs::experiment::charts::{Chart, ChartSize};
 use raftworks_labs::experiment::labels::metric_labels;
 use raftworks_labs::experiment::metric::Metric;
@@ -50,11 +50,11 @@ pub(crate) struct BenchArguments {
     #[arg(conflicts_with = "preset", required_unless_present = "preset")]
     file: Option<PathBuf>,
     /// Reproduce a published experiment, and fail if the results differ
-    #[arg(long, value_parser = PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)), conflicts_with_all = ["metric", "compared", "swept"])]
-    preset: Option<String>,
+    #[arg(long, value_parser = preset_parser(), conflicts_with_all = ["metric", "compared", "swept"])]
+    preset: Option<FailoverPreset>,
     /// Metric to measure; "load" is latency at a fixed series of request rates
     #[arg(long, value_parser = metric_parser(), default_value = "failover")]
-    metric: String,
+    metric: Measurement,
     /// Seed range, end exclusive; each seed is one run [default: 0..1000, 0..3 for load, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
@@ -75,11 +75,34 @@ pub(crate) struct BenchArguments {
     csv: bool,
 }
 
-fn metric_parser() -> PossibleValuesParser {
-    PossibleValuesParser::new(Metric::ALL.map(Metric::name).into_iter().chain(["load"]))
+/// The value of `--metric`.
+#[derive(Clone, Copy)]
+enum Measurement {
+    Metric(Metric),
+    /// Latency at a fixed series of request rates.
+    Load,
 }
 
-/// Parses a setting with a list of values.
+fn metric_parser() -> impl TypedValueParser<Value = Measurement> {
+    let names = Metric::ALL.map(Metric::name).into_iter().chain(["load"]);
+    PossibleValuesParser::new(names).map(|name| {
+        if name == "load" {
+            return Measurement::Load;
+        }
+        let metric = Metric::ALL.into_iter().find(|metric| metric.name() == name);
+        Measurement::Metric(metric.expect("clap accepts only the listed names"))
+    })
+}
+
+fn preset_parser() -> impl TypedValueParser<Value = FailoverPreset> {
+    PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)).map(|name| {
+        FailoverPreset::ALL
+            .into_iter()
+            .find(|preset| preset.name() == name)
+            .expect("clap accepts only the listed names")
+    })
+}
+
 fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
     let expected =
         "expected a setting with one comma-separated list of values, such as \"latency 1ms,5ms\"";
@@ -87,8 +110,7 @@ fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
 }
 
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
-    let is_selected = |preset: &FailoverPreset| arguments.preset.as_deref() == Some(preset.name());
-    if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
+    if let Some(preset) = arguments.preset {
         let seeds = arguments.seeds.map(SeedRange::range);
         let reproduction = Reproduction { preset, seeds };
         let report = reproduction.report(&run_experiment(&reproduction.series())?);
@@ -99,11 +121,7 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         return Err("expected a scenario file or --preset".to_owned());
     };
 
-    // The only name that is not a `Metric` is "load".
-    let Some(metric) = Metric::ALL
-        .into_iter()
-        .find(|metric| metric.name() == arguments.metric)
-    else {
+    let Measurement::Metric(metric) = arguments.metric else {
         let report = run_load_test(&load_test(file, arguments)?)?;
         return print_and_draw(&report, |size| report.chart(size), arguments);
     };
@@ -175,6 +193,7 @@ fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
     let mut error = *invalid.error.clone();
     error.line = error.line.saturating_sub(text.lines().count() as u32);
     if error.line == 0 {
+        // The error is in one of the scenario's lines, which are valid without the overrides.
         let problem = error.message();
         return format!("{option}: \"{overrides}\" conflicts with the scenario: {problem}");
     }
@@ -199,7 +218,8 @@ fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = Str
     for &(id, custom) in &scenario.cluster.options.overrides {
         let setting = Setting::Override(id, custom).to_string();
 
-        // In `setting`, the name follows `server N`. In `overrides`, it may follow `option`.
+        // `setting` reads `server N NAME VALUE`. An override reads `NAME VALUE`, possibly after
+        // the keyword `option`.
         let name = setting.split(' ').nth(2);
         let has_name = |line: &str| line.split_whitespace().find(|word| *word != "option") == name;
         if lines.split(';').any(has_name) {
@@ -306,7 +326,6 @@ impl PrintableReport for BenchmarkReport {
     }
 }
 
-/// Returns the lines below the table of `report`.
 fn notes(report: &BenchmarkReport) -> Vec<String> {
     let Benchmark {
         metric, variants, ..

@@ -81,6 +81,7 @@ pub(crate) struct TimeoutArguments {
 #[derive(Clone, Copy)]
 enum CurrentTimeout {
     Range(TimeoutRange),
+    /// The value of etcd's `--election-timeout` flag.
     EtcdMs(u64),
 }
 
@@ -104,8 +105,8 @@ fn parse_timeout(text: &str) -> Result<CurrentTimeout, String> {
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     let for_etcd = arguments.heartbeat_interval.is_some()
         || matches!(arguments.election_timeout, Some(CurrentTimeout::EtcdMs(_)));
-    let written = arguments.file.as_deref().map(read_cluster).transpose()?;
-    let mut cluster = cluster(arguments, written.as_ref(), for_etcd)?;
+    let from_file = arguments.file.as_deref().map(read_cluster).transpose()?;
+    let mut cluster = cluster(arguments, from_file.as_ref(), for_etcd)?;
     if for_etcd && !cluster.heartbeat_us().is_multiple_of(1_000) {
         return Err("etcd's heartbeat interval is a whole number of milliseconds".to_owned());
     }
@@ -114,15 +115,18 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     if let Some(range) = given {
         cluster = cluster.with_election_timeout(range);
     }
-    let is_possible = cluster.has_valid_timers() && (!for_etcd || etcd_timers(&cluster).is_some());
-    if arguments.file.is_some() && !is_possible {
+
+    // An option such as `--heartbeat` can make the file's election timeout invalid.
+    let is_timeout_valid =
+        cluster.has_valid_timers() && (!for_etcd || etcd_timers(&cluster).is_some());
+    if arguments.file.is_some() && !is_timeout_valid {
         warning(
             "the file's election timeout is not compared, because it conflicts with the options",
         );
     }
 
     let search = TimeoutSearch {
-        has_current: is_possible && (given.is_some() || arguments.file.is_some()),
+        has_current: is_timeout_valid && (given.is_some() || arguments.file.is_some()),
         cluster,
         for_etcd,
         crashes: CRASHES,
@@ -135,7 +139,7 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
         ReportFormat::Text
     };
     let plan = TimeoutPlan {
-        written: written.unwrap_or_else(|| search.cluster.clone()),
+        from_file: from_file.unwrap_or_else(|| search.cluster.clone()),
         search,
         report,
     };
@@ -145,11 +149,11 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
 /// Builds the cluster from the file or the defaults, and applies the options.
 fn cluster(
     arguments: &TimeoutArguments,
-    written: Option<&Cluster>,
+    from_file: Option<&Cluster>,
     for_etcd: bool,
 ) -> Result<Cluster, String> {
     check_ranges(arguments)?;
-    let mut cluster = match written {
+    let mut cluster = match from_file {
         Some(cluster) => cluster.clone(),
         None => default_cluster(arguments.servers.unwrap_or(DEFAULT_SERVERS), for_etcd)?,
     };
@@ -169,7 +173,7 @@ fn cluster(
 
     if let Some(Time(disk_us)) = arguments.disk {
         cluster.set_disk(disk_us);
-    } else if written.is_none() {
+    } else if from_file.is_none() {
         cluster.set_disk(DEFAULT_DISK_US);
     }
 
@@ -280,10 +284,10 @@ fn range_of(cluster: &Cluster) -> DelayDistribution {
     DelayDistribution::between(min_us, max_us)
 }
 
-/// A search and its result.
 struct TimeoutPlan {
-    /// The cluster as the file describes it, without the options.
-    written: Cluster,
+    /// The cluster as the file describes it, without the options. If there is no file, this is
+    /// `search.cluster`.
+    from_file: Cluster,
     search: TimeoutSearch,
     report: TimeoutReport,
 }
@@ -301,6 +305,7 @@ impl TimeoutPlan {
         let report = &self.report;
         match report.advice {
             TimeoutAdvice::Keep => Some(("Keep", report.current.as_ref()?)),
+            // `recommended` returns `None` if there is no advice.
             _ => Some(("Recommended", report.recommended()?)),
         }
     }
@@ -329,7 +334,6 @@ impl TimeoutPlan {
         rows
     }
 
-    /// Returns the advice below the table.
     fn notes(&self) -> Vec<String> {
         let Some((verb, chosen)) = self.chosen() else {
             return Vec::new();
@@ -340,7 +344,7 @@ impl TimeoutPlan {
         };
 
         let mut notes = vec![format!("{verb}: {setting}")];
-        notes.extend(self.report.describe_overrides(&self.written));
+        notes.extend(self.report.describe_overrides(&self.from_file));
         notes.push(self.report.advice.reason().to_owned());
         notes.push(LIBRARY_NOTE.to_owned());
         notes.push(PAUSE_WARNING.to_owned());
@@ -392,7 +396,7 @@ impl PrintableReport for TimeoutPlan {
             | TimeoutAdvice::NoFailover => "none",
         };
 
-        let obsolete = report.obsolete_overrides(&self.written);
+        let obsolete = report.obsolete_overrides(&self.from_file);
         vec![json!({
             "advice": advice,
             "remove": obsolete.iter().map(ToString::to_string).collect::<Vec<_>>(),

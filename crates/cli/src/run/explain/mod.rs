@@ -45,6 +45,7 @@ pub(crate) struct Explanation {
 #[derive(Serialize)]
 struct OutageReport {
     start_us: u64,
+    /// `None` if the outage lasted until the end of the run.
     end_us: Option<u64>,
     duration_us: u64,
     conditions: Vec<ConditionsReport>,
@@ -118,10 +119,34 @@ impl Explanation {
             .capabilities()
             .is_none_or(|program| program.reports_log);
 
-        let mut explanation = Explanation {
-            headline: text::NOT_MEASURED.to_owned(),
-            downtime_us: None,
-            outages: Vec::new(),
+        let (downtime_us, outages, mut headline) = if Downtime::is_measurable(world) {
+            let outages: Vec<OutageReport> = impact
+                .outages
+                .iter()
+                .map(|&outage| OutageReport::new(history, outage, impact.until))
+                .collect();
+            let headline = text::headline(&outages);
+            (Some(impact.downtime_us()), outages, headline)
+        } else {
+            (None, Vec::new(), text::NOT_MEASURED.to_owned())
+        };
+        if let Some(wait) = impact.requests.longest_wait {
+            headline.push(' ');
+            headline.push_str(&text::longest_wait(wait));
+        }
+
+        // The sort is stable, so a violation follows the other steps of its event.
+        let Causes {
+            assumptions,
+            mut steps,
+        } = causes_of_first_violation(run).unwrap_or_default();
+        steps.extend(violation_steps(world));
+        steps.sort_by_key(|step| step.event);
+
+        Explanation {
+            headline,
+            downtime_us,
+            outages,
             leaders: history.tenures.iter().map(LeaderReport::from).collect(),
             elections: history
                 .elections
@@ -132,78 +157,66 @@ impl Explanation {
             status: status(world),
             replicas: has_logs.then(|| replicas_text(&impact.replicas)),
             requests: impact.requests.into(),
-            assumptions: Vec::new(),
-            steps: Vec::new(),
+            assumptions,
+            steps,
+        }
+    }
+}
+
+/// The broken assumptions and the steps that led to a violation.
+#[derive(Default)]
+struct Causes {
+    assumptions: Vec<String>,
+    steps: Vec<Step>,
+}
+
+/// Returns `None` if `run` has no violation, or if no counterexample is found for it.
+fn causes_of_first_violation(run: &Run) -> Option<Causes> {
+    let first = run.world().violations().first()?;
+
+    let scenario = Arc::clone(run.scenario());
+    let mut replay = Run::replay(scenario, run.seed(), run.actions().to_vec()).with_event_index();
+    replay.seek(run.moment());
+    let counterexample = find_counterexample(&replay)?;
+
+    let mut assumptions = Vec::new();
+    for assumption in &counterexample.assumptions {
+        assumptions.push(assumption.text());
+    }
+
+    let mut steps = Vec::new();
+    for step in counterexample.steps {
+        // The violation gets a line of its own.
+        if step.restates(first) {
+            continue;
+        }
+        steps.push(Step {
+            event: step.event,
+            time_us: step.time_us,
+            text: step.sentence,
+            why: step.objection,
+        });
+    }
+    Some(Causes { assumptions, steps })
+}
+
+fn violation_steps(world: &ScenarioWorld) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for violation in world.violations() {
+        let is_expected = world.scenario().expects_violation(violation.property);
+        let kind = if is_expected {
+            "Expected violation"
+        } else {
+            "Violation"
         };
-
-        if Downtime::is_measurable(world) {
-            explanation.add_downtime(history, &impact);
-        }
-        if let Some(wait) = impact.requests.longest_wait {
-            explanation.headline.push(' ');
-            explanation.headline.push_str(&text::longest_wait(wait));
-        }
-        explanation.add_counterexample(run);
-        explanation.add_violations(world);
-        explanation
+        steps.push(Step {
+            event: violation.event,
+            time_us: violation.time.0,
+            text: format!("{kind} after event {}: {violation}", violation.event),
+            why: None,
+        });
     }
-
-    fn add_downtime(&mut self, history: &RunHistory, impact: &ImpactReport) {
-        self.downtime_us = Some(impact.downtime_us());
-        for &outage in &impact.outages {
-            self.outages
-                .push(OutageReport::new(history, outage, impact.until));
-        }
-        self.headline = text::headline(&self.outages);
-    }
-
-    fn add_counterexample(&mut self, run: &Run) {
-        let Some(first) = run.world().violations().first() else {
-            return;
-        };
-
-        let scenario = Arc::clone(run.scenario());
-        let mut replay =
-            Run::replay(scenario, run.seed(), run.actions().to_vec()).with_event_index();
-        replay.seek(run.moment());
-        let Some(counterexample) = find_counterexample(&replay) else {
-            return;
-        };
-
-        for assumption in &counterexample.assumptions {
-            self.assumptions.push(assumption.text());
-        }
-        for step in counterexample.steps {
-            // The violation gets a line of its own.
-            if step.restates(first) {
-                continue;
-            }
-            self.steps.push(Step {
-                event: step.event,
-                time_us: step.time_us,
-                text: step.sentence,
-                why: step.objection,
-            });
-        }
-    }
-
-    fn add_violations(&mut self, world: &ScenarioWorld) {
-        for violation in world.violations() {
-            let is_expected = world.scenario().expects_violation(violation.property);
-            let kind = if is_expected {
-                "Expected violation"
-            } else {
-                "Violation"
-            };
-            self.steps.push(Step {
-                event: violation.event,
-                time_us: violation.time.0,
-                text: format!("{kind} after event {}: {violation}", violation.event),
-                why: None,
-            });
-        }
-        self.steps.sort_by_key(|step| step.event);
-    }
+    steps
 }
 
 /// Returns the status at the end, without the violation, which has a section of its own.

@@ -64,6 +64,7 @@ impl ExampleApp {
 
     /// Parses the application's built-in scenario.
     pub fn scenario(self) -> Result<Scenario, ParseError> {
+        // Each application has a built-in scenario, which the tests of this lab run.
         let text = raftworks_builtin_scenarios::CRDT.get(self.name());
         Scenario::parse(text.unwrap_or_default())
     }

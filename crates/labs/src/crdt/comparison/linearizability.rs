@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use raftworks_check::LinearizabilityResult;
 use raftworks_sim::Time;
 
 use super::example_apps::{AppData, AppResponse, ExampleApp};
@@ -15,9 +16,7 @@ use super::example_apps::{AppData, AppResponse, ExampleApp};
 /// Maximum number of states to explore per response before giving up.
 const MAX_STATES: usize = 5_000;
 
-/// One request in the history being checked.
 pub(super) struct AppCall<'a> {
-    /// Time of the invocation.
     pub(super) invoked_at: Time,
     /// Time and contents of the response, or `None` if there was none.
     pub(super) response: Option<(Time, &'a AppResponse)>,
@@ -27,16 +26,16 @@ pub(super) struct AppCall<'a> {
 /// the application's value.
 type CandidateStates = BTreeMap<(BTreeSet<usize>, i64), AppData>;
 
-/// The two ends of a call. At equal times, invocations sort before responses, so that such calls
-/// count as concurrent.
+/// The two ends of a call. At equal times, invocations sort before responses, so a call that
+/// begins just as another ends counts as concurrent with it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum CallEvent {
     Invocation,
     Response,
 }
 
-/// Returns whether `calls` is linearizable, or `None` if the search exceeds `MAX_STATES`.
-pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<bool> {
+/// The result is unknown if the search exceeds [`MAX_STATES`].
+pub(super) fn check(app: ExampleApp, calls: &[AppCall<'_>]) -> LinearizabilityResult {
     let data = AppData::default();
     let mut states = CandidateStates::from([((BTreeSet::new(), app.value(&data)), data)]);
     let mut pending = BTreeSet::new();
@@ -47,15 +46,19 @@ pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<
                 pending.insert(index);
             }
             CallEvent::Response => {
-                states = states_after_response(app, calls, &pending, states, index)?;
-                pending.remove(&index);
-                if states.is_empty() {
-                    return Some(false);
+                let Some(after) = states_after_response(app, calls, &pending, states, index) else {
+                    return LinearizabilityResult::Unknown;
+                };
+                if after.is_empty() {
+                    return LinearizabilityResult::NotLinearizable;
                 }
+
+                states = after;
+                pending.remove(&index);
             }
         }
     }
-    Some(true)
+    LinearizabilityResult::Linearizable
 }
 
 /// Returns all invocations and responses in order, each with its time and the index of its call.
@@ -90,7 +93,8 @@ fn states_after_response(
             return None;
         }
 
-        // Calls that are still pending can be linearized later, so this state needs no more steps.
+        // Once `completed` has taken effect, the state is a result. The other pending calls can
+        // still be linearized when a later response needs them.
         if linearized.remove(&completed) {
             after.insert((linearized, value), data);
             continue;

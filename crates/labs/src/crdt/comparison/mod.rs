@@ -31,14 +31,14 @@ pub struct SystemHistory {
     pub caught_up_at: Option<Time>,
 }
 
-/// A change of the value that a server displays.
+/// A change of the value that a server displays, which holds until that server's next change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ValueChange {
-    /// Time of the change.
+    /// Time of the change. The servers that exist from the start get their first value at zero.
     pub at: Time,
-    /// The server whose value changed.
+    /// The server, whose value may differ from those of the others.
     pub server: ServerId,
-    /// The new value.
+    /// The balance, the number of likes or the number of unsold seats.
     pub value: i64,
 }
 
@@ -97,7 +97,6 @@ impl SystemHistory {
             .map(|change| change.value)
     }
 
-    /// Records the value that `server` displays from time `at`, unless it already displays it.
     fn record_value(&mut self, server: ServerId, at: Time, value: i64) {
         if self.value_at(server, at) != Some(value) {
             self.values.push(ValueChange { at, server, value });

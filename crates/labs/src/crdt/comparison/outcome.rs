@@ -8,7 +8,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Digest, Host, Selector, ServerId, Time};
 
 use super::example_apps::{AppData, ExampleApp};
-use super::linearizability::{AppCall, is_linearizable};
+use super::linearizability::{self, AppCall};
 use super::{RequestRecord, SystemHistory};
 
 /// A period during which the network was partitioned.
@@ -41,8 +41,8 @@ pub struct RequestCounts {
 /// Consistency and latency results for one of the two systems.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SystemReport {
-    /// Whether the history is linearizable, or `None` if the check was inconclusive.
-    pub is_linearizable: Option<bool>,
+    /// Whether a single server could have given the responses that the clients received.
+    pub linearizability: LinearizabilityResult,
     /// Whether all servers ended in the same state.
     pub converged: bool,
     /// Time from the partition healing until every server had all the updates that existed at that
@@ -83,7 +83,9 @@ pub struct CrdtComparison {
 /// The history and state of one system at the end of a run.
 pub(super) struct FinalState {
     pub(super) history: SystemHistory,
+    /// For Raft, the state of the most advanced server. For CRDTs, all replicas' states merged.
     pub(super) data: AppData,
+    /// Whether all of `servers` have the same state.
     pub(super) converged: bool,
     pub(super) servers: Vec<ServerId>,
     pub(super) digest: Digest,
@@ -93,7 +95,7 @@ impl FinalState {
     fn report(
         &self,
         app: ExampleApp,
-        is_linearizable: Option<bool>,
+        linearizability: LinearizabilityResult,
         healed_at: Option<Time>,
     ) -> SystemReport {
         // Without conflicts, the final value can still be wrong if an accepted request was lost.
@@ -108,7 +110,7 @@ impl FinalState {
             .map(|(caught_up, healed)| caught_up.0 - healed.0);
 
         SystemReport {
-            is_linearizable,
+            linearizability,
             converged: self.converged,
             catch_up_us,
             conflicts,
@@ -128,18 +130,14 @@ impl CrdtComparison {
         final_states: [FinalState; 2],
         partition: Option<PartitionPeriod>,
     ) -> CrdtComparison {
-        let raft_linearizable = match world.linearizability(STEP_BUDGET).result {
-            LinearizabilityResult::Linearizable => Some(true),
-            LinearizabilityResult::NotLinearizable => Some(false),
-            LinearizabilityResult::Unknown => None,
-        };
+        let raft_linearizability = world.linearizability(STEP_BUDGET).result;
         let [raft, crdt] = &final_states;
-        let crdt_linearizable = is_linearizable(app, &to_calls(&crdt.history.requests));
+        let crdt_linearizability = linearizability::check(app, &to_calls(&crdt.history.requests));
 
         let healed_at = partition.as_ref().and_then(|partition| partition.until);
         let reports = [
-            raft.report(app, raft_linearizable, healed_at),
-            crdt.report(app, crdt_linearizable, healed_at),
+            raft.report(app, raft_linearizability, healed_at),
+            crdt.report(app, crdt_linearizability, healed_at),
         ];
 
         CrdtComparison {
@@ -214,7 +212,6 @@ fn count_requests(
     counts
 }
 
-/// Converts request records into input for the linearizability checker.
 pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {
     requests
         .iter()

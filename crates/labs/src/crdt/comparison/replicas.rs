@@ -22,7 +22,6 @@ const RETRY_DELAY_US: u64 = 100_000;
 /// Maximum time for the replicas to converge after the run has ended.
 const MAX_SETTLE_US: u64 = 60_000_000;
 
-/// An event scheduled at one replica.
 enum ReplicaEvent {
     /// The request with this index has been written to disk and can be executed.
     Request(usize),
@@ -35,14 +34,14 @@ enum ReplicaEvent {
 /// Scheduled events, ordered by time and then by a sequence number that breaks ties.
 type EventQueue = BTreeMap<(Time, u64), (ServerId, ReplicaEvent)>;
 
-/// The application on CRDTs: one replica per server, and the events that are scheduled at them.
 pub(super) struct CrdtSystem {
     app: ExampleApp,
+    /// The replica of server `id` is at index `id - 1`.
     servers: Vec<AppData>,
     queue: EventQueue,
     /// Sequence number that orders both scheduled events and executed requests.
     sequence: u64,
-    /// Join of all replicas' states at the time the partition healed.
+    /// All replicas' states, merged at the time the partition healed.
     catch_up_target: Option<AppData>,
     pub(super) history: SystemHistory,
     /// Record of the sends and executions, to be hashed into the digest.
@@ -149,13 +148,12 @@ impl CrdtSystem {
         states.all(|data| Some(data) == first)
     }
 
-    /// Records the join of all current states as the target for measuring catch-up time.
+    /// Starts to measure how long the running replicas take to learn all updates that exist now.
     pub(super) fn set_catch_up_target(&mut self, world: &ScenarioWorld) {
         self.catch_up_target = Some(self.joined_state());
         self.track_catch_up(world, world.now());
     }
 
-    /// Returns the join of all replicas' states.
     fn joined_state(&self) -> AppData {
         let mut joined = AppData::default();
         for replica in &self.servers {
@@ -221,7 +219,8 @@ impl CrdtSystem {
         self.record_state(world, now, server);
     }
 
-    /// Sends the server's state to a few peers from a random one on, and schedules the next round.
+    /// Sends the server's state to up to [`FAN_OUT`] consecutive peers, the first of which is chosen
+    /// at random, and schedules the next round.
     fn gossip(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
         let others: Vec<ServerId> = world
             .hosts()

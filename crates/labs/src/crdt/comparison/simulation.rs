@@ -5,7 +5,6 @@
 //! to that event's time, so both systems see the same requests, faults and link conditions.
 
 use std::collections::BTreeMap;
-use std::mem::replace;
 
 use raftworks_check::OperationRecord;
 use raftworks_scenario::{Run, ScenarioWorld};
@@ -47,15 +46,12 @@ fn record_of<'a>(world: &'a ScenarioWorld, request: &RequestRecord) -> Option<&'
         .get_by_sequence(request.client, request.sequence)
 }
 
-/// Both systems, and the run whose events drive them.
 struct Lockstep {
     run: Run,
     raft: RaftSystem,
     replicas: CrdtSystem,
     /// The first partition of the run.
     partition: Option<PartitionPeriod>,
-    /// Whether the scenario has ended, after which new requests are ignored.
-    is_over: bool,
 }
 
 impl Lockstep {
@@ -65,7 +61,6 @@ impl Lockstep {
             raft: RaftSystem::new(app, servers),
             replicas: CrdtSystem::new(app, servers),
             partition: None,
-            is_over: false,
             run,
         };
 
@@ -86,23 +81,24 @@ impl Lockstep {
 
         let mut digest = self.run.world().digest();
         while let Some(next) = self.run.next_time() {
-            self.is_over = next > until;
-            if next > deadline || (self.is_over && self.raft.is_done(self.run.world())) {
+            let is_over = next > until;
+            if next > deadline || (is_over && self.raft.is_done(self.run.world())) {
                 break;
             }
 
             self.replicas.run_until(self.run.world(), next);
-            self.step();
+            self.step(is_over);
             self.raft.track_catch_up(self.run.world());
-            if !self.is_over {
+            if !is_over {
                 digest = self.run.world().digest();
             }
         }
         digest
     }
 
-    /// Runs one simulator event and applies its effects to both systems.
-    fn step(&mut self) {
+    /// Runs one simulator event and applies its effects to both systems. Once the scenario
+    /// `is_over`, new requests are ignored.
+    fn step(&mut self, is_over: bool) {
         let Some(event) = self.run.step_forward() else {
             return;
         };
@@ -122,7 +118,7 @@ impl Lockstep {
                     client,
                     sequence,
                     to,
-                } => self.submit_request(client, sequence, to),
+                } if !is_over => self.submit_request(client, sequence, to),
                 Effect::Applied { server, last, .. } | Effect::Restored { server, last } => {
                     self.raft.advance(self.run.world(), server, last);
                 }
@@ -140,9 +136,6 @@ impl Lockstep {
 
     /// Submits a new client request to both systems, at the same server. Reads are ignored.
     fn submit_request(&mut self, client: ClientId, sequence: u64, to: ServerId) {
-        if self.is_over {
-            return;
-        }
         let Some(sender) = self.run.world().clients().get(client.0 as usize) else {
             return;
         };
@@ -194,14 +187,17 @@ impl Lockstep {
 }
 
 /// The application on Raft: one state machine per server, which applies requests in log order.
+///
+/// A request is identified by its position in `history.requests`. It starts in `unapplied`, and moves
+/// to `request_at_index` once it has taken effect. If its entry is discarded before the client has a
+/// response, it moves back.
 struct RaftSystem {
     app: ExampleApp,
     servers: Vec<AppStateMachine>,
-    /// Index of the request in each log entry, omitting entries that are retries.
+    /// The request in each log entry, omitting entries that are retries.
     request_at_index: BTreeMap<Index, usize>,
-    /// Index of each request in the history, by its client and sequence number.
+    /// Each request by its client and sequence number.
     request_indexes: BTreeMap<(ClientId, u64), usize>,
-    /// Indexes of the requests that have not taken effect yet.
     unapplied: Vec<usize>,
     /// Last observed incarnation of each server, used to detect restarts.
     incarnations: Vec<u32>,
@@ -238,7 +234,6 @@ impl RaftSystem {
         self.machine(server).map(|machine| &machine.data)
     }
 
-    /// Starts to track a request that a client has sent to the cluster.
     fn submit(&mut self, request: RequestRecord) {
         let index = self.history.requests.len();
         self.request_indexes
@@ -280,8 +275,9 @@ impl RaftSystem {
         self.history.record_value(server, world.now(), value);
     }
 
-    /// Looks up the log indexes at which requests have taken effect. They come from the client
-    /// history, because a snapshot may already have replaced the entries.
+    /// Moves the requests that have taken effect from `unapplied` to `request_at_index`, and drops
+    /// those that the client history no longer has. The log indexes come from that history, because
+    /// a snapshot may already have replaced the entries.
     fn locate_requests(&mut self, world: &ScenarioWorld) {
         self.unapplied.retain(|&slot| {
             let record = record_of(world, &self.history.requests[slot]);
@@ -321,8 +317,8 @@ impl RaftSystem {
 
     fn reset_restarted_servers(&mut self, world: &ScenarioWorld) {
         for (slot, host) in world.hosts().iter().enumerate() {
-            let incarnation = host.incarnation();
-            if host.is_up() && replace(&mut self.incarnations[slot], incarnation) != incarnation {
+            if host.is_up() && self.incarnations[slot] != host.incarnation() {
+                self.incarnations[slot] = host.incarnation();
                 self.advance(world, host.id(), Index(0));
             }
         }

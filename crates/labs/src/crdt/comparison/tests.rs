@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use raftworks_check::LinearizabilityResult::{Linearizable, NotLinearizable};
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::DeliveryOutcome;
 
@@ -66,14 +67,14 @@ fn raft_minority_blocks_while_crdts_stay_available() {
         }
 
         let [raft, crdt] = &outcome.reports;
-        assert_eq!((raft.is_linearizable, raft.converged), (Some(true), true));
+        assert_eq!((raft.linearizability, raft.converged), (Linearizable, true));
         assert!(
             crdt.converged,
             "{app:?}: all replicas are equal after healing"
         );
         // The account is already too low for a withdrawal when the partition begins.
         if app != ExampleApp::Bank {
-            assert_eq!(crdt.is_linearizable, Some(false), "{app:?}");
+            assert_eq!(crdt.linearizability, NotLinearizable, "{app:?}");
         }
         assert!(
             raft.invariant_holds && raft.conflicts.is_empty(),
@@ -93,7 +94,7 @@ fn account_is_overdrawn_only_with_crdts() {
             [1],
             "the second withdrawal overdraws the account"
         );
-        assert_eq!(crdt.is_linearizable, Some(false));
+        assert_eq!(crdt.linearizability, NotLinearizable);
 
         let overdrawn =
             |history: &SystemHistory| history.values.iter().any(|change| change.value < 0);
@@ -113,7 +114,7 @@ fn only_some_invariants_need_consensus() {
             let [raft, crdt] = &outcome.reports;
             assert!(raft.invariant_holds, "{app:?}: {raft:?}");
             let calls = outcome::to_calls(&outcome.histories[0].requests);
-            assert_eq!(linearizability::is_linearizable(app, &calls), Some(true));
+            assert_eq!(linearizability::check(app, &calls), Linearizable);
             assert_eq!(crdt.invariant_holds, !needs_raft, "{app:?}: {crdt:?}");
             assert!(raft.catch_up_us.is_some() && crdt.catch_up_us.is_some());
         }
@@ -172,7 +173,7 @@ fn replicas_converge_despite_faults() {
         for seed in 1..=SEEDS {
             let outcome = run(app, Arc::clone(&scenario), seed);
             assert!(outcome.reports[1].converged, "{app:?}, seed {seed}");
-            assert_eq!(outcome.reports[0].is_linearizable, Some(true));
+            assert_eq!(outcome.reports[0].linearizability, Linearizable);
 
             let all_responded = outcome.histories[1]
                 .requests

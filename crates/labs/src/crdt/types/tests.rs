@@ -73,6 +73,7 @@ proptest! {
         check_crdt(&moves, |counter: &mut BoundedCounter, replica, input| {
             let count = input.into();
             let next = ServerId(replica.0 % 3 + 1);
+            // The input is both the amount and the choice among the three operations.
             match input % 3 {
                 0 => counter.add(replica, count),
                 1 => _ = counter.take(replica, count),

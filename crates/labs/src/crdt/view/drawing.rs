@@ -29,6 +29,18 @@ const NARROW_WIDTH: f64 = 500.0;
 const DIVIDER_MARGIN: f64 = 32.0;
 /// Horizontal margin in pixels.
 const MARGIN: f64 = 24.0;
+/// Limits on the scale, relative to [`REFERENCE_SIZE`].
+const MIN_SCALE: f64 = 0.5;
+const MAX_SCALE: f64 = 1.3;
+/// Limits on the radius of the ring, as shares of its area's width and height.
+const RING_WIDTH_SHARE: f64 = 0.34;
+const RING_HEIGHT_SHARE: f64 = 0.28;
+/// Radius in pixels below which the ring does not shrink, even if it then overlaps the text.
+const MIN_RING_RADIUS: f64 = 20.0;
+/// Distance from the center at which the partition's line ends, relative to the ring's radius.
+const BORDER_REACH: f64 = 1.3;
+/// Size in pixels of a server's name, and the smallest size of its value.
+const SMALL_FONT: f64 = 11.0;
 
 /// Draws both systems in an area of the given width and height, in pixels.
 pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
@@ -51,7 +63,6 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
     Chart::new(&view.headline, drawing, (width, height))
 }
 
-/// The areas of the two systems, and the ends of the line between them.
 struct Layout {
     areas: [Area; 2],
     divider: [Point; 2],
@@ -83,7 +94,6 @@ impl Layout {
     }
 }
 
-/// The rectangle in which one system is drawn.
 struct Area {
     corner: Point,
     width: f64,
@@ -118,17 +128,17 @@ impl Area {
         let (reference_width, reference_height) = REFERENCE_SIZE;
         (self.width / reference_width)
             .min(self.height / reference_height)
-            .clamp(0.5, 1.3)
+            .clamp(MIN_SCALE, MAX_SCALE)
     }
 
     /// Returns the largest ring of `servers` that leaves space for the text above and below it.
     fn ring(&self, servers: usize) -> Ring {
         let server_radius = (SERVER_RADIUS * self.scale()).max(MIN_SERVER_RADIUS);
         let free = self.height / 2.0 - TEXT_HEIGHT - server_radius;
-        let radius = (self.width * 0.34)
-            .min(self.height * 0.28)
+        let radius = (self.width * RING_WIDTH_SHARE)
+            .min(self.height * RING_HEIGHT_SHARE)
             .min(free)
-            .max(20.0);
+            .max(MIN_RING_RADIUS);
 
         // On a crowded ring, servers shrink so that neighbors do not touch.
         let step = TAU / servers.max(2) as f64;
@@ -183,7 +193,7 @@ impl Ring {
 
         let mut borders = Vec::new();
         for &side in sides {
-            borders.push(self.point(angle, self.radius * 1.3));
+            borders.push(self.point(angle, self.radius * BORDER_REACH));
             for (id, server) in side {
                 let at = self.point(angle + self.step / 2.0, self.radius);
                 draw_server(*id, server, at, self.server_radius, drawing);
@@ -229,7 +239,13 @@ fn draw_server(
     drawing.circle(circle_class, at, radius, None);
 
     let name_at = at.offset(0.0, -0.25 * radius);
-    drawing.text("response", name_at, 11.0, Anchor::Middle, format!("S{id}"));
+    drawing.text(
+        "response",
+        name_at,
+        SMALL_FONT,
+        Anchor::Middle,
+        format!("S{id}"),
+    );
 
     // Use a smaller font for long text, so that it fits in the circle.
     let font_ratio = if server.text.chars().count() > 5 {
@@ -237,7 +253,7 @@ fn draw_server(
     } else {
         0.49
     };
-    let size = (radius * font_ratio).max(11.0);
+    let size = (radius * font_ratio).max(SMALL_FONT);
     drawing.text(
         text_class,
         at.offset(0.0, 0.75 * size),

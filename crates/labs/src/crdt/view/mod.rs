@@ -165,6 +165,7 @@ fn system_view(comparison: &CrdtComparison, system: usize, now: Time) -> SystemV
     let mut sides = Vec::new();
     for side in sides_of(comparison) {
         let servers = side.into_iter().map(|id| {
+            // A server that was added during the run is blank until it first has a value.
             let cell = history
                 .value_at(id, now)
                 .map(|value| value_cell(comparison.app, value));

@@ -1,5 +1,6 @@
 //! The final results of a comparison: one sentence, and a table.
 
+use raftworks_check::LinearizabilityResult;
 use raftworks_view::i18n;
 
 use super::{ComparisonCell, RAFT, app_texts, summarize_responses, value_cell};
@@ -21,6 +22,7 @@ pub fn answer(comparison: &CrdtComparison) -> String {
     if comparison.histories[RAFT].requests.is_empty() {
         return t!("crdt-no-requests").to_owned();
     }
+    // Of the applications, only the bank account can have a negative value.
     if crdt.final_value < 0 {
         return t!("crdt-overdrawn", amount = crdt.final_value.unsigned_abs());
     }
@@ -38,7 +40,7 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
 
     let invariant = reports.map(|report| ComparisonCell {
         is_violation: !report.invariant_holds,
-        ..yes_or_no(Some(report.invariant_holds))
+        ..yes_or_no(report.invariant_holds)
     });
     let values = reports.map(|report| value_cell(comparison.app, report.final_value));
     let mut rows = vec![row(texts.invariant, invariant), row(texts.value, values)];
@@ -65,8 +67,12 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
         Some(0) => cell(Some(t!("crdt-none-missed").to_owned())),
         us => duration(us),
     });
-    let converged = reports.map(|report| yes_or_no(Some(report.converged)));
-    let linearizable = reports.map(|report| yes_or_no(report.is_linearizable));
+    let converged = reports.map(|report| yes_or_no(report.converged));
+    let linearizable = reports.map(|report| match report.linearizability {
+        LinearizabilityResult::Linearizable => yes_or_no(true),
+        LinearizabilityResult::NotLinearizable => yes_or_no(false),
+        LinearizabilityResult::Unknown => cell(Some(t!("crdt-unknown").to_owned())),
+    });
     rows.push(row(t!("crdt-caught-up"), catch_up));
     rows.push(row(t!("crdt-converged"), converged));
     rows.push(row(t!("crdt-linearizable"), linearizable));
@@ -95,12 +101,8 @@ fn cell(text: Option<String>) -> ComparisonCell {
     }
 }
 
-fn yes_or_no(value: Option<bool>) -> ComparisonCell {
-    let text = match value {
-        Some(true) => t!("crdt-yes"),
-        Some(false) => t!("crdt-no"),
-        None => t!("crdt-unknown"),
-    };
+fn yes_or_no(value: bool) -> ComparisonCell {
+    let text = if value { t!("crdt-yes") } else { t!("crdt-no") };
     cell(Some(text.to_owned()))
 }
 

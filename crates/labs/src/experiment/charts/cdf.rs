@@ -32,7 +32,7 @@ const COLORS: usize = 5;
 
 /// The data of one curve.
 pub struct CdfCurve<'a> {
-    /// The label, which may be empty.
+    /// The label. If the only curve of a chart has an empty one, its percentiles are marked instead.
     pub name: String,
     /// The measured values.
     pub sample: &'a Sample,
@@ -83,7 +83,9 @@ pub fn cdf_chart(
 
     let has_published = curves.iter().any(|curve| !curve.published.is_empty());
     if has_published {
-        plot.draw_with_key(&mut drawing, curves);
+        let key = KeyLayout::new(curves, plot.right);
+        plot.top += LINE_HEIGHT * key.rows as f64;
+        plot.draw_with_key(&mut drawing, curves, &key);
     } else {
         plot.draw_with_labels(&mut drawing, curves);
     }
@@ -107,6 +109,30 @@ pub fn cdf_chart(
     Chart::new(&titles.name(), drawing, size)
 }
 
+/// The grid above the plot that shows the color and the name of each curve.
+struct KeyLayout {
+    entry_width: f64,
+    columns: usize,
+    rows: usize,
+}
+
+impl KeyLayout {
+    fn new(curves: &[CdfCurve<'_>], right: f64) -> KeyLayout {
+        let name_width = curves
+            .iter()
+            .map(|curve| text_width(&curve.name, TICK_FONT))
+            .fold(0.0, f64::max);
+        let entry_width = SWATCH_WIDTH + 20.0 + name_width;
+        let columns = (((right - TITLE_POSITION.x) / entry_width) as usize).max(1);
+
+        KeyLayout {
+            entry_width,
+            columns,
+            rows: curves.len().div_ceil(columns),
+        }
+    }
+}
+
 /// The plot area of a CDF chart, which converts data to pixel coordinates.
 struct CdfPlot<'a> {
     scale: &'a AxisScale,
@@ -117,7 +143,6 @@ struct CdfPlot<'a> {
 }
 
 impl<'a> CdfPlot<'a> {
-    /// Lays out the plot area of a chart.
     fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
         CdfPlot {
             scale,
@@ -154,22 +179,13 @@ impl<'a> CdfPlot<'a> {
         self.draw_labels(drawing, curves);
     }
 
-    /// Draws each curve in its own style, and shrinks the plot to fit a key above it.
-    fn draw_with_key(&mut self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
-        let name_width = curves
-            .iter()
-            .map(|curve| text_width(&curve.name, TICK_FONT))
-            .fold(0.0, f64::max);
-        let entry_width = SWATCH_WIDTH + 20.0 + name_width;
-        let columns = (((self.right - TITLE_POSITION.x) / entry_width) as usize).max(1);
-
-        self.top += LINE_HEIGHT * curves.len().div_ceil(columns) as f64;
+    fn draw_with_key(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>], key: &KeyLayout) {
         self.draw_axes(drawing);
 
         for (index, curve) in curves.iter().enumerate() {
-            let column = (index % columns) as f64;
-            let row = (index / columns + 1) as f64;
-            let swatch_at = TITLE_POSITION.offset(entry_width * column, LINE_HEIGHT * row);
+            let column = (index % key.columns) as f64;
+            let row = (index / key.columns + 1) as f64;
+            let swatch_at = TITLE_POSITION.offset(key.entry_width * column, LINE_HEIGHT * row);
             let name_at = swatch_at.offset(SWATCH_WIDTH + 6.0, 4.5);
 
             let dashes = if index < COLORS { "" } else { " is-dashed" };
@@ -219,7 +235,6 @@ impl<'a> CdfPlot<'a> {
             .collect()
     }
 
-    /// Shades the area below a sample's curve.
     fn draw_area(&self, drawing: &mut Drawing, sample: &Sample) {
         let mut outline = self.vertices(sample);
         if let Some(&last) = outline.last() {
@@ -340,7 +355,6 @@ impl<'a> CdfPlot<'a> {
         }
     }
 
-    /// Returns whether `curve` passes through `label`.
     fn crosses(&self, curve: &CdfCurve<'_>, label: &CurveLabel) -> bool {
         let half_height = 0.7 * LABEL_FONT / (self.bottom - self.top);
         let x = |fraction: f64| {
@@ -354,7 +368,6 @@ impl<'a> CdfPlot<'a> {
     }
 }
 
-/// The side of its curve on which a label lies.
 #[derive(Clone, Copy)]
 enum Side {
     Left,
@@ -366,7 +379,9 @@ struct CurveLabel {
     text: String,
     at: Point,
     anchor: Anchor,
+    /// The cumulative fraction at whose height the label sits.
     quantile: f64,
+    /// The x coordinate at which the text begins, whatever its anchor.
     left: f64,
     right: f64,
 }

@@ -110,7 +110,6 @@ fn draw_grid_line(drawing: &mut Drawing, start: Point, end: Point, label: String
     drawing.text("axis", at, TICK_FONT, Anchor::End, label);
 }
 
-/// Estimates the width of a text.
 fn text_width(text: &str, font_size: f64) -> f64 {
     text.chars().count() as f64 * font_size * CHAR_WIDTH
 }

@@ -9,6 +9,8 @@ use crate::t;
 const LOG_THRESHOLD: f64 = 30.0;
 /// The approximate number of ticks on a linear scale.
 const LINEAR_TICKS: f64 = 5.0;
+/// The narrowest range that a linear scale is fitted to, so that its step is never zero.
+const MIN_SPAN: f64 = 1e-3;
 
 /// The unit of the values on an axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,7 +39,7 @@ impl AxisUnit {
         }
     }
 
-    /// Formats a value.
+    /// Rounds a value for display. A duration gets the unit that suits it, such as "18 ms" or "1 s".
     pub fn format(self, value: f64) -> String {
         match self {
             _ if value.is_nan() => describe::NO_VALUE.to_owned(),
@@ -92,7 +94,10 @@ impl AxisScale {
 
         // Without any finite value, `min` is still infinite.
         let min = min.min(max);
-        let step = round_step((max - min).max(max / 10.0).max(1e-3) / LINEAR_TICKS);
+
+        // If the values are nearly equal, the step is based on a tenth of their size instead.
+        let span = (max - min).max(max / 10.0).max(MIN_SPAN);
+        let step = round_step(span / LINEAR_TICKS);
         let first = (min / step).floor();
         let last = (max / step).ceil().max(first + 1.0);
         let ticks = (0..=(last - first) as u32).map(|index| (first + f64::from(index)) * step);

@@ -14,6 +14,10 @@ use crate::t;
 
 /// The width beyond which a label on the horizontal axis is truncated, in CSS pixels.
 const MAX_LABEL_WIDTH: f64 = 140.0;
+/// The space for the tick labels of the vertical axis, in CSS pixels.
+const LEFT_MARGIN: f64 = 64.0;
+/// The space for the labels at the ends of the lines, in CSS pixels.
+const RIGHT_MARGIN: f64 = 36.0;
 
 /// The result for one value of the parameter.
 #[derive(Clone, PartialEq, Debug)]
@@ -78,7 +82,6 @@ struct SweepLine {
     label_dy: f64,
 }
 
-/// The plot area of a sweep chart.
 struct SweepPlot<'a> {
     points: &'a [SweepPoint],
     scale: AxisScale,
@@ -107,8 +110,8 @@ impl<'a> SweepPlot<'a> {
         SweepPlot {
             points,
             scale,
-            left: 64.0,
-            right: width - 36.0,
+            left: LEFT_MARGIN,
+            right: width - RIGHT_MARGIN,
             top: TOP_MARGIN,
             bottom: height - BOTTOM_MARGIN,
         }
@@ -131,10 +134,14 @@ impl<'a> SweepPlot<'a> {
         self.left + padding + (self.right - self.left - 2.0 * padding) * fraction
     }
 
+    fn y(&self, value: f64) -> f64 {
+        self.bottom - (self.bottom - self.top) * self.scale.position(value)
+    }
+
     fn point(&self, index: usize, value: f64) -> Point {
         Point {
             x: self.x(index),
-            y: self.bottom - (self.bottom - self.top) * self.scale.position(value),
+            y: self.y(value),
         }
     }
 
@@ -151,7 +158,7 @@ impl<'a> SweepPlot<'a> {
 
     fn draw_axes(&self, drawing: &mut Drawing) {
         for &tick in &self.scale.ticks {
-            let y = self.point(0, tick).y;
+            let y = self.y(tick);
             let [start, end] = [self.left, self.right].map(|x| Point { x, y });
             draw_grid_line(drawing, start, end, tick_label(tick));
         }

@@ -129,8 +129,14 @@ pub fn active_faults(world: &ScenarioWorld) -> Vec<ActiveFault> {
     for fault in ServerFault::ALL {
         let mut servers = Vec::new();
         for host in world.hosts() {
-            // A server outside the cluster matters only if it can still disturb it.
-            let is_in_scope = members.contains(&host.id()) != (fault == ServerFault::Removed);
+            // `Removed` is the one fault of servers outside the cluster, which can still disturb
+            // it.
+            let is_member = members.contains(&host.id());
+            let is_in_scope = if fault == ServerFault::Removed {
+                !is_member
+            } else {
+                is_member
+            };
             if is_in_scope && server_has_fault(world, authority, host, fault) {
                 servers.push(host.id());
             }
@@ -206,6 +212,8 @@ fn unusual_links<'a>(
             let Some(link) = world.link(from, to) else {
                 continue;
             };
+            // The fast path rules out faults other than a cut, loss and duplication. Loss counts
+            // even if it is the cluster's default.
             let is_plain =
                 link.fast_path && !link.cut && default.loss_ppm == 0 && link.settings == default;
             if !is_plain {

@@ -53,7 +53,7 @@ fn undo_server_fault(
             Action::Fault(Fault::Clock { target, fault })
         }
         ServerFault::Regressed => Action::Readmit(target),
-        // It never learns of its removal, so the operator has to stop it.
+        // The server never learns of its removal, so the operator has to stop it.
         ServerFault::Removed => Action::Crash(target),
         ServerFault::LogFull => return None,
     })
@@ -88,8 +88,8 @@ fn undo_link_fault(
     Action::SetLink { from, to, change }
 }
 
-/// Returns the actions that enable `rules` for the cluster, and every rule that is disabled on a
-/// single server.
+/// Returns the actions that enable `rules` for the cluster, followed by those that reverse the
+/// per-server overrides which disable a rule.
 fn enable_rules(world: &ScenarioWorld, rules: &[Rule]) -> Vec<Action> {
     let mut changes: Vec<Setting> = rules
         .iter()

@@ -129,87 +129,98 @@ fn mode_name(mode: ReadMode) -> &'static str {
 
 impl From<&OperationRecord> for OperationReport {
     fn from(record: &OperationRecord) -> OperationReport {
-        let mut report = OperationReport {
+        let request = RequestFields::new(&record.invocation);
+
+        let (end, ended, by) = match record.status {
+            OperationStatus::Pending => ("open", None, None),
+            OperationStatus::Completed { at, by, .. } => ("answered", Some(at), Some(by)),
+            OperationStatus::Abandoned { at } => ("given-up", Some(at), None),
+            OperationStatus::Failed { at, by, .. } => ("failed", Some(at), Some(by)),
+        };
+        let (outcome, index) = match &record.status {
+            OperationStatus::Completed { outcome, index, .. } => (Some(outcome), Some(index.0)),
+            OperationStatus::Pending
+            | OperationStatus::Abandoned { .. }
+            | OperationStatus::Failed { .. } => (None, None),
+        };
+
+        OperationReport {
             number: record.number,
             client: record.client.0,
             sequence: record.invocation.sequence(),
-            kind: "read",
-            mode: None,
+            kind: request.kind,
+            mode: request.mode.map(mode_name),
             key: record.invocation.key().to_owned(),
-            expected: None,
-            value: None,
+            expected: request.expected,
+            value: request.value,
             invoked: record.invoked.into(),
             asked: record.contacted.servers().map(|id| id.0).collect(),
             attempts: record.contacted.count(),
-            end: "open",
-            ended: None,
-            by: None,
-            outcome: None,
-            found: None,
-            index: None,
+            end,
+            ended: ended.map(MomentReport::from),
+            by: by.map(|id| id.0),
+            outcome: outcome.map(outcome_name),
+            found: outcome.and_then(found_value),
+            index,
             effect: record.effect.as_ref().map(|effect| effect.index.0),
-        };
-
-        report.describe_request(&record.invocation);
-        report.describe_end(&record.status);
-        report
+        }
     }
 }
 
-impl OperationReport {
-    /// Fills in the mode of a read, or else the kind and the arguments of the command.
-    fn describe_request(&mut self, invocation: &Invocation) {
+/// The fields of an [`OperationReport`] that depend on the kind of request.
+struct RequestFields {
+    kind: &'static str,
+    mode: Option<ReadMode>,
+    expected: Option<String>,
+    value: Option<String>,
+}
+
+impl RequestFields {
+    fn new(invocation: &Invocation) -> RequestFields {
         match invocation {
-            Invocation::Read { mode, .. } => self.mode = Some(mode_name(*mode)),
+            Invocation::Read { mode, .. } => RequestFields::read(*mode),
             Invocation::Command(command) => match command.kind() {
-                CommandKind::Get => self.mode = Some(mode_name(ReadMode::Log)),
-                CommandKind::Set { value } => {
-                    self.kind = "write";
-                    self.value = Some(owned(value));
-                }
-                CommandKind::CompareAndSet { expected, value } => {
-                    self.kind = "cas";
-                    self.expected = expected.as_ref().map(owned);
-                    self.value = Some(owned(value));
-                }
+                CommandKind::Get => RequestFields::read(ReadMode::Log),
+                CommandKind::Set { value } => RequestFields {
+                    kind: "write",
+                    mode: None,
+                    expected: None,
+                    value: Some(owned(value)),
+                },
+                CommandKind::CompareAndSet { expected, value } => RequestFields {
+                    kind: "cas",
+                    mode: None,
+                    expected: expected.as_ref().map(owned),
+                    value: Some(owned(value)),
+                },
             },
         }
     }
 
-    /// Fills in how the operation has ended, unless it is pending.
-    fn describe_end(&mut self, status: &OperationStatus) {
-        match status {
-            OperationStatus::Pending => {}
-            OperationStatus::Completed {
-                at,
-                by,
-                outcome,
-                index,
-            } => {
-                let (name, found) = match outcome {
-                    CommandResult::Done => ("done", None),
-                    CommandResult::Mismatch { current } => ("unequal", current.as_ref()),
-                    CommandResult::Value { value } => ("value", value.as_ref()),
-                    CommandResult::Expired => ("forgotten", None),
-                };
-
-                self.end = "answered";
-                self.ended = Some(MomentReport::from(*at));
-                self.by = Some(by.0);
-                self.outcome = Some(name);
-                self.found = found.map(owned);
-                self.index = Some(index.0);
-            }
-            OperationStatus::Abandoned { at } => {
-                self.end = "given-up";
-                self.ended = Some(MomentReport::from(*at));
-            }
-            OperationStatus::Failed { at, by, .. } => {
-                self.end = "failed";
-                self.ended = Some(MomentReport::from(*at));
-                self.by = Some(by.0);
-            }
+    fn read(mode: ReadMode) -> RequestFields {
+        RequestFields {
+            kind: "read",
+            mode: Some(mode),
+            expected: None,
+            value: None,
         }
+    }
+}
+
+fn outcome_name(outcome: &CommandResult) -> &'static str {
+    match outcome {
+        CommandResult::Done => "done",
+        CommandResult::Mismatch { .. } => "unequal",
+        CommandResult::Value { .. } => "value",
+        CommandResult::Expired => "forgotten",
+    }
+}
+
+fn found_value(outcome: &CommandResult) -> Option<String> {
+    match outcome {
+        CommandResult::Mismatch { current } => current.as_ref().map(owned),
+        CommandResult::Value { value } => value.as_ref().map(owned),
+        CommandResult::Done | CommandResult::Expired => None,
     }
 }
 

@@ -56,7 +56,7 @@ pub struct ConfigurationReport {
     pub learners: Vec<u64>,
     /// Voters of the old configuration during joint consensus, otherwise empty.
     pub outgoing: Vec<u64>,
-    /// Election and commit quorum sizes.
+    /// The quorum sizes. Both are 0 if the server does not know any members.
     pub quorums: QuorumsReport,
 }
 

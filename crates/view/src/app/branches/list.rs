@@ -14,10 +14,19 @@ pub struct BranchView {
     pub name: String,
     /// Number of ancestors in the branch tree.
     pub depth: usize,
-    /// Name of the parent branch and time of the fork, in microseconds.
-    pub forked_from: Option<(String, u64)>,
+    /// The fork point. A root has none, and neither has a branch without an event after its fork.
+    pub forked_from: Option<ForkView>,
     /// Whether this is the current branch.
     pub current: bool,
+}
+
+/// The point at which a branch left its parent.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ForkView {
+    /// Display name of the parent branch.
+    pub parent_name: String,
+    /// Time of the first event that the branch does not share with its parent.
+    pub time_us: u64,
 }
 
 /// Lists all branches, oldest first. `run` is the run of the current branch.
@@ -37,15 +46,17 @@ pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
         .collect()
 }
 
-/// Returns the name of the parent of `branch`, and the time of the fork in the branch's own `run`.
 fn forked_from(
     tree: &BranchTree<SavedRun>,
     branch: &Branch<SavedRun>,
     run: &Run,
-) -> Option<(String, u64)> {
+) -> Option<ForkView> {
     let fork = branch.fork?;
     let first_event = run.event_index()?.summaries().get(fork.moment as usize)?;
-    Some((branch_name(tree.get(fork.parent)?), first_event.time.0))
+    Some(ForkView {
+        parent_name: branch_name(tree.get(fork.parent)?),
+        time_us: first_event.time.0,
+    })
 }
 
 /// Returns a branch's display name, or "original" if it is unnamed.

@@ -76,7 +76,9 @@ pub struct Branch<R> {
 /// ```
 #[derive(Clone, Debug)]
 pub struct BranchTree<R> {
+    /// The branches, oldest first.
     branches: Vec<Branch<R>>,
+    /// The ID of the one branch whose `stored` is `None`.
     current: u32,
     next_id: u32,
 }
@@ -160,7 +162,6 @@ impl<R> BranchTree<R> {
         Ok(taken)
     }
 
-    /// Stores the state of the current branch, before another branch becomes current.
     fn store_current(&mut self, stored: R) {
         if let Some(branch) = self.get_mut(self.current) {
             branch.stored = Some(stored);
@@ -236,7 +237,7 @@ mod tests {
         assert_eq!(
             tree.switch(two, "lost?"),
             Err("lost?"),
-            "it is played already"
+            "the branch is already current"
         );
     }
 
@@ -258,7 +259,7 @@ mod tests {
         );
 
         tree.remove(three);
-        assert!(tree.get(three).is_some(), "it is played");
+        assert!(tree.get(three).is_some(), "the current branch stays");
 
         tree.remove(0);
         assert_eq!(tree.get(two).unwrap().fork, None);

@@ -2,7 +2,8 @@
 //! differently), so that they survive a page reload.
 //!
 //! The first line holds the ID of the current branch. Each further line holds one branch's metadata
-//! and a share link to its run.
+//! and a share link to its run. The metadata are the ID (`branch`), the `name` and, except for a
+//! root, the parent's ID (`of`) and the number of events shared with the parent (`left`).
 
 use form_urlencoded::Serializer;
 
@@ -53,7 +54,6 @@ impl BranchTree<SavedRun> {
     }
 }
 
-/// Returns the line for one branch.
 fn save_branch(branch: &Branch<SavedRun>, current_run: &SavedRun) -> String {
     let mut metadata = Serializer::new(String::new());
     metadata.append_pair("branch", &branch.id.to_string());
@@ -144,7 +144,9 @@ mod tests {
             "",
             "2",
             "9\nbranch=1",
+            // Two branches claim to be the current one.
             &text.replace("branch=0", "branch=2"),
+            // At `u32::MAX` and just below, later forks would run out of IDs.
             &text.replace("branch=0", "branch=4294967294"),
             &text.replace("branch=0", "branch=4294967295"),
         ] {

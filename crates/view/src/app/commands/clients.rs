@@ -15,6 +15,8 @@ use crate::i18n;
 const MAX_NAMED_SERVERS: usize = 3;
 /// Number of a client's latest requests whose values a new write avoids.
 const REMEMBERED_REQUESTS: u64 = 32;
+/// The client on the side of a partition where [`ClientId::USER`] is not.
+const OTHER_SIDE_CLIENT: ClientId = ClientId(1);
 
 /// The buttons of a client that the user operates.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -75,7 +77,7 @@ fn request(
 ) -> Vec<Action> {
     let client = sender(world, &to);
 
-    // Challenges, invitations and a learner's own servers are written for one request at a time.
+    // Challenges, `invite` lines and external implementations expect one request at a time.
     let single = single_request(world, key.clone(), value.clone(), &to);
     if world.scenario().is_challenge()
         || world.is_live_external()
@@ -83,7 +85,9 @@ fn request(
     {
         return match to {
             Recipient::Leader => enqueue(world, single),
-            _ => after_abandoning(world, client, single),
+            Recipient::LeaderNear(_) | Recipient::Server(_) => {
+                after_abandoning(world, client, single)
+            }
         };
     }
 
@@ -105,7 +109,8 @@ fn single_request(
     let client = sender(world, recipient);
     let mode = ReadMode::Index;
 
-    // A retry could cross the partition, and would be a move that a challenge's player has not made.
+    // `WriteOnce` and `ReadOnce` are not retried. A retry could cross the partition, and in a
+    // challenge, a retried write would be a move that the player has not made.
     let is_partitioned = sides(world).is_some();
     match (value, named_server(recipient).cloned()) {
         (Some(value), Some(to)) if is_partitioned || world.scenario().is_challenge() => {
@@ -127,8 +132,8 @@ fn single_request(
     }
 }
 
-/// Returns the action that keeps the user's pending request on one side of a partition, if it could
-/// otherwise cross. A submitted request cannot, but a typed one can.
+/// Returns the action that keeps the user's pending request on one side of a partition, if a retry
+/// could take it to the other. That can happen to a typed `write`, but not to an [`Action::Submit`].
 pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
     // A script may count on the retry.
     if world.has_script() {
@@ -151,7 +156,7 @@ pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
 
 /// Returns the actions that queue `request` at the user's client.
 pub(super) fn enqueue(world: &ScenarioWorld, request: Action) -> Vec<Action> {
-    // A request from the time of a partition never times out, so it could block the queue forever.
+    // A single-attempt request never times out, so it could block the queue forever.
     match world.clients()[0].current() {
         Some(pending) if pending.is_single_attempt => {
             after_abandoning(world, ClientId::USER, request)
@@ -174,7 +179,7 @@ fn after_abandoning(world: &ScenarioWorld, client: ClientId, request: Action) ->
 /// Returns the servers on the sides of clients 0 and 1, while the network is partitioned.
 fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
     let sides = world.side_clients()?.sides.as_ref()?;
-    // A learner's own servers are tested with the requests of the user's client alone.
+    // An external implementation gets requests from the user's client alone.
     if world.is_live_external() || world.sides().len() < 2 {
         return None;
     }
@@ -185,7 +190,7 @@ fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
 fn sender(world: &ScenarioWorld, recipient: &Recipient) -> ClientId {
     match (sides(world), named_server(recipient)) {
         (Some([_, second]), Some(Selector::Server(server))) if second.contains(server) => {
-            ClientId(1)
+            OTHER_SIDE_CLIENT
         }
         _ => ClientId::USER,
     }

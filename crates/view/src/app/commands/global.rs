@@ -227,7 +227,8 @@ pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
 
 /// Returns every keyboard shortcut with its effect, for the help dialog.
 pub fn shortcuts(world: &ScenarioWorld) -> Vec<(&'static str, String)> {
-    // The front end binds these itself, because they depend on the focus or are second keys.
+    // The front end binds these itself, because they depend on the focus or are alternatives to
+    // another shortcut.
     let unlisted = [
         ("/, Ctrl+K", t!("keys-search")),
         ("Ctrl+Z", t!("command-undo")),

@@ -84,7 +84,7 @@ impl UiCommand {
                 UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
             ) => !has_own_page,
             UiCommand::Playback(_) if is_lab => false,
-            // These tabs, like a recording, have no run that a command could change.
+            // *Build* and the labs, like a recording, have no run that a command could change.
             _ => !has_own_page || self.is_available_in_recording(),
         }
     }

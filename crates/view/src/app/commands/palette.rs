@@ -71,7 +71,6 @@ fn name_new_server(items: &mut [CommandItem], world: &ScenarioWorld) {
     }
 }
 
-/// Inserts the commands that open a lab after the one that opens the *Labs* tab.
 fn insert_labs(items: &mut Vec<CommandItem>, labs: Vec<CommandItem>) {
     let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
     let index = items
@@ -81,7 +80,6 @@ fn insert_labs(items: &mut Vec<CommandItem>, labs: Vec<CommandItem>) {
     items.splice(index..index, labs);
 }
 
-/// Returns the command that shows the causes of `event`.
 fn why_command(event: u64) -> CommandItem {
     CommandItem {
         name: why::question(event),
@@ -92,7 +90,6 @@ fn why_command(event: u64) -> CommandItem {
     }
 }
 
-/// Returns the command that opens a chapter, a challenge or an example scenario.
 fn scenario_command(file: &ScenarioFile) -> CommandItem {
     let name = match file.category {
         ScenarioCategory::Challenges => t!("player-try-challenge", title = file.title()),
@@ -159,7 +156,6 @@ fn rule_command(world: &ScenarioWorld, rule: Rule) -> CommandItem {
     }
 }
 
-/// Maximum number of search results.
 const MAX_RESULTS: usize = 60;
 
 /// The palette's response to a query.
@@ -171,48 +167,51 @@ pub struct SearchResults {
     pub problem: Option<String>,
 }
 
+impl SearchResults {
+    fn rejected(problem: String, remedies: Vec<CommandItem>) -> SearchResults {
+        SearchResults {
+            items: remedies,
+            problem: Some(problem),
+        }
+    }
+}
+
 /// Reads `query` both as a scenario line and as a search among `commands`.
 pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> SearchResults {
     let mut items = matching_commands(commands, query);
     let line = parse_line(query);
 
-    // "wipe disk" is a search, although it parses. "pause 1" is not, and must never run "Pause: S10".
+    // A query that was meant as a scenario line gets an error instead of the matching commands.
+    // "wipe disk" is a search, although it parses. "pause 1" is a line: if S1 is already paused,
+    // Enter must not run the match "Pause: S10".
     let has_number = query
         .split_whitespace()
         .any(|word| word.parse::<u64>().is_ok());
     let is_line = items.is_empty() || (line.is_ok() && has_number);
 
-    let mut remedies = Vec::new();
-    let problem = match line {
-        Ok(actions) => {
-            let problem = obstacle(world, &actions);
-            if problem.is_none() {
-                items.insert(0, line_command(query, unblocked(world, actions)));
-            }
-            problem
+    match line {
+        Ok(actions) => match obstacle(world, &actions) {
+            None => items.insert(0, line_command(query, unblocked(world, actions))),
+            Some(problem) if is_line => return SearchResults::rejected(problem, Vec::new()),
+            Some(_) => {}
+        },
+        Err(LineError::NotALine) => {}
+        Err(_) if !is_line || is_prose(query) => {}
+        Err(LineError::Syntax(error)) => {
+            return SearchResults::rejected(describe::capitalize(&error.message()), Vec::new());
         }
-        Err(LineError::NotALine) => None,
-        Err(_) if is_prose(query) => None,
-        Err(LineError::Syntax(error)) => Some(describe::capitalize(&error.message())),
         Err(LineError::NeedsEditor) => {
-            remedies = select_global_commands(&[command_name!("command-edit")]);
-            Some(t!("line-needs-editor").to_owned())
+            let open_editor = select_global_commands(&[command_name!("command-edit")]);
+            return SearchResults::rejected(t!("line-needs-editor").to_owned(), open_editor);
         }
-    };
-
-    if is_line && problem.is_some() {
-        return SearchResults {
-            items: remedies,
-            problem,
-        };
     }
+
     SearchResults {
         items,
         problem: None,
     }
 }
 
-/// Returns the command that performs the `actions` of a typed `line`.
 fn line_command(line: &str, actions: Vec<Action>) -> CommandItem {
     CommandItem {
         name: line.trim().to_owned(),
@@ -229,8 +228,9 @@ fn is_prose(query: &str) -> bool {
     query.contains('?') || (!has_digit && query.split_whitespace().count() > 2)
 }
 
-/// Returns the position among `items` at which to list the questions, steps and glossary terms.
-/// They explain a word better than a rule does, or a scenario that only has it as a keyword.
+/// Returns the position among `items` at which to list the questions, steps and glossary terms that
+/// match `query`. These explain it better than a rule, or than a scenario without it in its title, so
+/// they go before the first of those.
 pub fn answer_position(items: &[CommandItem], query: &str) -> usize {
     let needle = query.trim().to_ascii_lowercase();
     let is_weaker = |item: &CommandItem| match item.command {
@@ -297,7 +297,8 @@ fn contains_words(item: &CommandItem, words: &[&str]) -> bool {
         .all(|word| haystacks.iter().any(|text| text.contains(word)))
 }
 
-/// Returns whether `needle` finds a scenario that explains it, and is in no action's label.
+/// Returns whether `results` has a scenario other than a challenge, and no action whose label
+/// contains `needle`. The user then probably describes a problem, such as "stale read".
 fn looks_like_symptom(needle: &str, results: &[CommandItem]) -> bool {
     let is_explanation = |item: &CommandItem| match item.command {
         UiCommand::OpenScenario(key) => scenarios::challenges::position(key).is_none(),

@@ -56,7 +56,6 @@ impl EmbedSettings {
     }
 }
 
-/// The part of the run that an embed plays.
 struct PlaybackRange {
     start: Bound,
     end: Option<Time>,
@@ -131,6 +130,7 @@ async fn range(
     run: &mut Run,
     pause: &mut impl AsyncFnMut(),
 ) -> Result<PlaybackRange, LinkError> {
+    // The search for a caption advances `run`, so the one for `end` continues where `start` was found.
     let start = bound(pairs, "start", run, pause).await?.unwrap_or_default();
     let looping = flag(pairs, "loop").unwrap_or(false);
     let end = match bound(pairs, "end", run, pause).await? {
@@ -140,6 +140,7 @@ async fn range(
         None => None,
     };
 
+    // Without a `start`, a share link opens at its own playhead.
     let initial_us = match link {
         Some(link) if start.time == Time(0) => link.time_us,
         _ => start.time.0,
@@ -194,7 +195,6 @@ fn speed(pairs: &Pairs, scenario: &Scenario) -> Result<Speed, LinkError> {
     }
 }
 
-/// Parses the theme. `None` follows the system.
 fn theme(pairs: &Pairs) -> Result<Option<String>, LinkError> {
     let expected = ExpectedValue::OneOf("light, dark, auto");
     match value(pairs, "theme") {
@@ -204,7 +204,6 @@ fn theme(pairs: &Pairs) -> Result<Option<String>, LinkError> {
     }
 }
 
-/// Parses `views`, `controls` and `autoplay`.
 fn embedding(pairs: &Pairs, scenario: &Scenario) -> Result<Embedding, LinkError> {
     let views = match value(pairs, "views") {
         Some(text) => parse_views(text)?,
@@ -228,6 +227,7 @@ fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
     find(&CONTROLS, name).ok_or_else(|| bad_parameter("controls", name, expected))
 }
 
+/// Returns `None` if the parameter is absent. An empty or unknown value counts as true.
 fn flag(pairs: &Pairs, name: &str) -> Option<bool> {
     value(pairs, name).map(|text| !matches!(text, "0" | "false" | "no"))
 }
@@ -240,7 +240,6 @@ fn defaults_to_crdt_view(pairs: &Pairs, scenario: &Scenario) -> bool {
     scenario.cluster.application.is_some() && value(pairs, "views").is_none()
 }
 
-/// Parses a space-separated list of views.
 fn parse_views(text: &str) -> Result<Vec<EmbedView>, LinkError> {
     let expected = ExpectedValue::OneOf("cluster, logs, sequence, requests");
 
@@ -346,6 +345,7 @@ mod tests {
         let decoding = decode_embed_with_pauses("start=Late", text, async || pauses += 1);
         let embed = without_pauses(decoding).unwrap();
         assert_eq!(embed.start, Time(50_000_000));
+        // The search pauses after every 64 events.
         assert_eq!(pauses, embed.start_moment.unwrap() / 64);
         assert!(pauses > 10);
     }

@@ -31,7 +31,6 @@ pub fn link_error(error: &LinkError) -> String {
     }
 }
 
-/// Describes the values that a parameter accepts.
 fn expected_text(expected: ExpectedValue) -> String {
     match expected {
         ExpectedValue::Scenario => {

@@ -45,7 +45,6 @@ const MAX_MOMENT: u64 = 2_000_000;
 const DIGEST_LEN: usize = 16;
 /// Maximum playhead time in a link: ten hours.
 const MAX_TIME_US: u64 = 36_000_000_000;
-/// Maximum number of characters of a link that an error message quotes.
 const MAX_QUOTED_CHARS: usize = 60;
 
 /// The origin of a scenario.
@@ -130,6 +129,7 @@ impl ShareLink {
     /// Returns the run before its first event.
     pub fn unplayed_run(&self) -> Result<Run, LinkError> {
         let text = match &self.source {
+            // The key was taken from a `ScenarioFile`, so the lookup succeeds.
             ScenarioSource::BuiltIn(key) => scenarios::find(key).map_or("", |file| file.text()),
             ScenarioSource::Text(text) => text,
         };
@@ -262,7 +262,6 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
     })
 }
 
-/// Parses the `do` parameters, whose event numbers must increase.
 fn actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
     let mut actions: Vec<RunAction> = Vec::new();
     for (_, text) in pairs.iter().filter(|(name, _)| name == "do") {
@@ -283,7 +282,6 @@ fn actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
     Ok(actions)
 }
 
-/// Parses the engine version and the digest, which a link may omit.
 fn provenance(pairs: &Pairs) -> Result<Option<Provenance>, LinkError> {
     let Some(engine) = value(pairs, "engine") else {
         return Ok(None);
@@ -384,7 +382,6 @@ pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
         .map(|(_, value)| value.as_str())
 }
 
-/// Parses the parameter `name`, if it is present, as a number of at most `max`.
 fn number(pairs: &Pairs, name: &str, max: u64) -> Result<Option<u64>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
@@ -486,7 +483,7 @@ mod tests {
 
         let provenance = Provenance {
             engine: "0.0.1".to_owned(),
-            digest: "0".repeat(16),
+            digest: "0".repeat(DIGEST_LEN),
         };
         let older = ShareLink {
             provenance: Some(provenance),

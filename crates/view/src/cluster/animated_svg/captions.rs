@@ -51,7 +51,6 @@ fn longer_half(chars: usize) -> usize {
     chars / 2 + 4
 }
 
-/// Returns the one or two lines of a first sentence, and their font size.
 fn wrap_headline(text: &str, viewport: Viewport) -> (Vec<&str>, f64) {
     let fitting_size = |chars: usize| headline_capacity(viewport) / chars.max(1) as f64;
     let chars = text.chars().count();

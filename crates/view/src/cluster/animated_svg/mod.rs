@@ -100,12 +100,16 @@ impl Display for TooLong {
 impl std::error::Error for TooLong {}
 
 /// Records `run` from its current position to the end of the time range in `options`.
+///
+/// # Errors
+///
+/// Returns [`TooLong`] if the animation would exceed the limit on its duration or on its frames.
 pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
     let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
     let mut pacer = Pacer::at(&run, options.from);
 
     if !options.is_animated() {
-        recorder.captions.extend(options.caption(run.world()));
+        recorder.set_caption(options.caption(run.world()));
         recorder.hold(&run, &pacer, DisplayOptions::default(), 0.0);
         return Ok(recorder.finish());
     }
@@ -115,7 +119,7 @@ pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLon
             if options.has_captions {
                 pacer.start_reading(reading_ms(&caption));
             }
-            recorder.captions.push(caption);
+            recorder.set_caption(Some(caption));
         }
 
         let progress = recorder.play(&mut run, &mut pacer, Stop::End(options.until));

@@ -20,8 +20,8 @@ const SELECTION_CLASS: &str = "class=\"mark\"";
 
 /// An animation in progress.
 pub(super) struct Recorder {
-    /// The captions so far. The last one is on screen, unless it is empty.
-    pub(super) captions: Vec<String>,
+    /// Each change of the caption so far, of which the last is on screen. `None` removes the caption.
+    captions: Vec<Option<String>>,
     /// Number of lines reserved for the small print of captions.
     small_lines: usize,
     scene: Scene,
@@ -32,7 +32,6 @@ pub(super) struct Recorder {
 }
 
 impl Recorder {
-    /// Lays out the image, with room for `small_lines` lines of small print.
     pub(super) fn new(run: &Run, options: &RecordOptions, small_lines: usize) -> Recorder {
         let mut viewport = options.viewport;
         viewport.is_playing = options.is_animated();
@@ -54,6 +53,11 @@ impl Recorder {
             duration_ms: 0.0,
             frames: 0,
         }
+    }
+
+    /// Sets the caption for the frames that are recorded from now on.
+    pub(super) fn set_caption(&mut self, caption: Option<String>) {
+        self.captions.push(caption);
     }
 
     /// Returns whether the animation has exceeded a limit on its length.
@@ -126,7 +130,7 @@ impl Recorder {
         }
 
         if self.options.has_captions
-            && let Some(caption) = self.captions.last()
+            && let Some(Some(caption)) = self.captions.last()
             && !caption.is_empty()
         {
             for line in captions::draw(caption, self.options.viewport, self.small_lines) {
@@ -136,7 +140,8 @@ impl Recorder {
         }
     }
 
-    /// Makes `part` visible during the interval `shown`, and returns its sprite.
+    /// Makes `part` visible during the interval `shown`, and returns its sprite. A new sprite is
+    /// inserted at `cursor`, as in [`Sprite::find_or_insert`].
     fn show(&mut self, part: &SvgPart, shown: (f64, f64), cursor: &mut usize) -> &mut Sprite {
         let mut opening = format!("<g class=\"{}\">", part.class);
         if !self.options.is_animated() && !part.accessible_name.is_empty() {
@@ -171,7 +176,7 @@ impl Recorder {
         let duration_ms = self.duration_ms;
 
         // Choose the frame to show where nothing moves. The last one is the most informative, but a
-        // cluster without captions is a placeholder, and the playground takes over at its first.
+        // cluster without captions is a placeholder, and the playground takes over at its first frame.
         let is_placeholder =
             self.options.subject == ImageSubject::Cluster && !self.options.has_captions;
         let still_ms = if is_placeholder {
@@ -190,7 +195,7 @@ impl Recorder {
             markup: svg,
             css: sheet.into_css(),
             duration_ms,
-            captions: self.captions,
+            captions: self.captions.into_iter().flatten().collect(),
             is_animated: self.options.is_animated(),
             size: (self.options.viewport.width, self.options.viewport.height),
         }

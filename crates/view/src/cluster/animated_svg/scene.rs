@@ -124,23 +124,22 @@ impl Sequence {
 
         let width = viewport.width - LANE_NAMES_WIDTH;
         let height = viewport.height - TOP_MARGIN;
-        let mut sequence = Sequence {
+        Sequence {
             window,
             width,
-            drawing: part("sequence", String::new()),
+            drawing: part("sequence", Sequence::draw(&replay, window, (width, height))),
             overlay: part("later", overlay_markup(width, height)),
-        };
-        sequence.drawing.markup = sequence.draw(&replay, height);
-        sequence
+        }
     }
 
-    fn draw(&self, run: &Run, height: f64) -> String {
-        let Some(plot) = Plot::new(run, self.window, (self.width, height)) else {
+    /// Returns the markup of the diagram, which is empty if the run cannot be plotted.
+    fn draw(run: &Run, window: ViewWindow, size: (f64, f64)) -> String {
+        let Some(plot) = Plot::new(run, window, size) else {
             return String::new();
         };
 
         // Put the diagram's own playhead out of view; the animated overlay replaces it.
-        let now = Time((self.window.from + 2.0 * self.window.span) as u64);
+        let now = Time((window.from + 2.0 * window.span) as u64);
         let mut list = draw(&plot, &mut Transcript::default(), Highlight::default(), now);
 
         let servers = run.server_lanes();

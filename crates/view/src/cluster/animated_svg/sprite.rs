@@ -92,7 +92,8 @@ impl Sprite {
             && *last_ms > *before_ms
             && at_ms > *last_ms
         {
-            // Extend both segments, because a short one could otherwise hide a change of speed.
+            // The three keyframes form two segments. Each, when extended, must reach the far end of the
+            // other. Interpolating the middle keyframe would miss a change of speed in a short one.
             let fraction = (last_ms - before_ms) / (at_ms - before_ms);
             if before.lerp(*last, 1.0 / fraction).is_close_to(keyframe)
                 && keyframe
@@ -222,7 +223,6 @@ impl Keyframe {
         }
     }
 
-    /// Appends the keyframe to a start tag, as attributes.
     fn write_attributes(self, out: &mut String, has_opacity: bool) {
         match self {
             Keyframe::At(at, opacity) => {

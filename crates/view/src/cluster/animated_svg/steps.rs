@@ -20,7 +20,7 @@ const MAX_LEAD_IN_EVENTS: u64 = 100;
 pub struct AnimationStep {
     /// The number of events before the state.
     pub moment: u64,
-    /// The caption.
+    /// The text to show at the state. Its length determines the pause.
     pub caption: String,
     /// Servers to mark as violators, each with its label.
     pub violators: Vec<(ServerId, String)>,
@@ -59,12 +59,10 @@ pub fn record_steps(mut run: Run, options: &RecordOptions, steps: &[AnimationSte
         } else {
             step.caption.split_whitespace().count() as f64 * MS_PER_WORD
         };
-        recorder.captions.push(step.caption.clone());
+        let has_caption = !step.caption.is_empty();
+        recorder.set_caption(has_caption.then(|| step.caption.clone()));
         recorder.hold(&run, &Pacer::at(&run, run.world().now()), marks, pause_ms);
     }
-
-    // Each lead-in has added an empty caption.
-    recorder.captions.retain(|caption| !caption.is_empty());
     recorder.finish()
 }
 
@@ -72,11 +70,15 @@ pub fn record_steps(mut run: Run, options: &RecordOptions, steps: &[AnimationSte
 fn lead_in(recorder: &mut Recorder, run: &mut Run, moment: u64) {
     let time = run.world_at(moment).now();
     let start = Time(time.0.saturating_sub(LEAD_IN_US));
+
+    // Skip to the start of the lead-in, which is limited both in events and in time.
     run.seek(run.moment().max(moment.saturating_sub(MAX_LEAD_IN_EVENTS)));
     while run.moment() < moment && run.next_event_by(start).is_some() {}
 
     let mut pacer = Pacer::at(run, start);
     pacer.skip_reading();
-    recorder.captions.push(String::new());
+    recorder.set_caption(None);
+
+    // Playback pauses at each of the scenario's own captions, which are not shown here.
     while recorder.play(run, &mut pacer, Stop::Event { moment, time }) == Progress::Caption {}
 }

@@ -76,7 +76,8 @@ impl<'a> Element<'a> {
         declarations: &BTreeMap<&'a str, &str>,
         ancestors: &[Element<'_>],
     ) {
-        // Variables sort first, so they are known before the properties that use them.
+        // Names that start with `--` sort first, so variables are known before the properties that
+        // use them.
         for (&property, value) in declarations {
             let Some(value) = self.substitute(value, ancestors) else {
                 continue;
@@ -219,7 +220,6 @@ fn curve_length(from: Point, control: Point, to: Point) -> f64 {
         .sum()
 }
 
-/// Returns the numbers in path data or in a list of dashes.
 fn numbers(text: &str) -> Vec<f64> {
     text.split([' ', 'M', 'A', 'Q'])
         .filter_map(|number| number.parse().ok())

@@ -49,7 +49,8 @@ pub fn apply(svg: &str, css: &str, animation_css: &str) -> String {
         }
     }
 
-    // The condition keeps other renderers from applying the parts that they half understand.
+    // `@supports` hides the sheet from renderers without CSS variables, which would otherwise apply
+    // the parts that they half understand.
     let paint_rules: String = paint_rules.into_iter().collect();
     let style = format!(
         "</title><style>@supports (fill: var(--ink)) {{\n{css}{paint_rules}{animation_css}}}</style>"
@@ -57,7 +58,6 @@ pub fn apply(svg: &str, css: &str, animation_css: &str) -> String {
     styled.replacen("</title>", &style, 1)
 }
 
-/// Returns the parts of `cluster.css` before and after [`CHARTS_MARKER`].
 fn split_sheet() -> (&'static str, &'static str) {
     let sheet = include_str!("../cluster.css");
     sheet.split_once(CHARTS_MARKER).unwrap_or((sheet, ""))

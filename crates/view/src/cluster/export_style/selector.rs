@@ -9,16 +9,25 @@ const CLASS_SPECIFICITY: u32 = 100;
 pub(super) struct Selector<'a>(Vec<Condition<'a>>);
 
 enum Condition<'a> {
+    /// `rect`
     Name(&'a str),
+    /// `.cell`
     Class(&'a str),
+    /// `[name]`, or `[name="value"]`
     Attribute(&'a str, Option<&'a str>),
+    /// `:root`
     Root,
     /// A pseudo-class such as `:hover`, which never holds in an image.
     Interaction,
+    /// `:is(a, b)`
     Is(Vec<Selector<'a>>),
+    /// `:where(a, b)`, which matches like `:is` but adds no specificity.
     Where(Vec<Selector<'a>>),
+    /// `:not(a, b)`
     Not(Vec<Selector<'a>>),
+    /// The `a` of `a > b`.
     Parent(Selector<'a>),
+    /// The `a` of `a b`.
     Ancestor(Selector<'a>),
 }
 
@@ -123,7 +132,10 @@ impl<'a> Condition<'a> {
                 list.iter().map(Selector::specificity).max().unwrap_or(0)
             }
             Condition::Parent(selector) | Condition::Ancestor(selector) => selector.specificity(),
-            _ => CLASS_SPECIFICITY,
+            Condition::Class(_)
+            | Condition::Attribute(..)
+            | Condition::Root
+            | Condition::Interaction => CLASS_SPECIFICITY,
         }
     }
 }
@@ -131,8 +143,11 @@ impl<'a> Condition<'a> {
 /// Finds the last of `symbols` that is not in parentheses.
 fn rfind_unnested(text: &str, symbols: &[char]) -> Option<usize> {
     let mut depth = 0;
-    text.rfind(|symbol| {
+    for (offset, symbol) in text.char_indices().rev() {
         depth += i32::from(symbol == ')') - i32::from(symbol == '(');
-        depth == 0 && symbols.contains(&symbol)
-    })
+        if depth == 0 && symbols.contains(&symbol) {
+            return Some(offset);
+        }
+    }
+    None
 }

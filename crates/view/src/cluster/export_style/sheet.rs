@@ -17,7 +17,7 @@ impl<'a> Sheet<'a> {
         let mut sheet = Sheet { rules: Vec::new() };
         sheet.add_rules(css);
 
-        // Layers can be ignored: in `cluster.css`, a rule that overrides a token is more specific.
+        // Layers can be ignored: in `cluster.css`, a rule that overrides a variable is more specific.
         sheet
             .rules
             .sort_by_key(|(selector, _)| selector.specificity());
@@ -43,6 +43,7 @@ impl<'a> Sheet<'a> {
         element: &Element<'_>,
         ancestors: &[Element<'_>],
     ) -> BTreeMap<&'a str, &'a str> {
+        // The rules are sorted by precedence, and a later value replaces an earlier one in the map.
         self.rules
             .iter()
             .filter(|(selector, _)| selector.matches(element, ancestors))
@@ -59,9 +60,11 @@ fn split_rule(css: &str) -> Option<(&str, &str, &str)> {
     let prelude = before.rsplit(';').next()?.trim();
 
     let mut depth = 1;
-    let (block, rest) = after.split_once(|symbol| {
+    for (offset, symbol) in after.char_indices() {
         depth += i32::from(symbol == '{') - i32::from(symbol == '}');
-        depth == 0
-    })?;
-    Some((prelude, block, rest))
+        if depth == 0 {
+            return Some((prelude, &after[..offset], &after[offset + 1..]));
+        }
+    }
+    None
 }

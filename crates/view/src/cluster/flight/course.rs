@@ -12,7 +12,7 @@ use crate::cluster::Viewport;
 use crate::cluster::cells::{Cell, CellState, CellStyle};
 use crate::cluster::context::Context;
 use crate::cluster::geometry::{RoundedBox, Route, Span, point};
-use crate::cluster::layout::{Layout, TWO_LINE_HEIGHT};
+use crate::cluster::layout::{CardOwner, Layout, TWO_LINE_HEIGHT};
 use crate::cluster::links::{blocked_route, one_way_bar};
 use crate::cluster::message::{Contents, MessageShape};
 use crate::controls::is_cut;
@@ -37,6 +37,9 @@ const MIN_WAY: f64 = 6.0;
 const MAX_WORDED_IN_RING: usize = 3;
 
 /// The form and the way of a message.
+///
+/// `visible`, `span` and `body` are derived from `shape` and `route`. After either of those changes,
+/// [`Course::fit`] must compute them again.
 #[derive(Clone)]
 pub(in crate::cluster) struct Course {
     pub(in crate::cluster) shape: MessageShape,
@@ -45,9 +48,11 @@ pub(in crate::cluster) struct Course {
     pub(super) visible: Span,
     /// The positions on the route at which the message starts and ends.
     span: Span,
+    /// The outline of the message, around the origin.
     body: RoundedBox,
     /// The boxes of the sender and the receiver.
     ends: [RoundedBox; 2],
+    /// Whether the message will be dropped because its link is cut.
     is_cut: bool,
     /// Whether the receiver is down. The message then goes all the way, to be lost at the right place.
     is_futile: bool,
@@ -146,7 +151,8 @@ impl Course {
             }
         }
 
-        // Of a heap of messages at a wall or in a small space, it is better to read one than none.
+        // Where messages pile up (in a ring, as small cells, or at a cut), one whose words would be
+        // covered stays a dot, so that the others remain legible.
         let is_cramped = cx.layout.cell_height < TWO_LINE_HEIGHT && !shown.words.entries.is_empty();
         let is_dispensable = is_ring || is_cramped || (self.is_cut && !others.is_empty());
         (cost <= MAX_COST || !is_dispensable).then_some(course)
@@ -181,7 +187,8 @@ impl Course {
             }
         }
 
-        // A client's card has the words too, so they need not cover it.
+        // If the words do not fit between the ends, a message to or from a client stays a dot. The
+        // client's card has the words too.
         (way >= 0.0 || shown.message.id.servers().is_some()).then_some(shape)
     }
 
@@ -221,7 +228,7 @@ impl Course {
         self.visible = self.route.free_span(RoundedBox::default(), self.ends);
 
         let Span { start, end } = self.route.free_span(self.body.grown(2.0), self.ends);
-        self.span = if self.is_cut {
+        let free = if self.is_cut {
             let end = barrier(cx.layout, self.route, self.body, self.wall, self.bar);
             Span::new(start.min(end), end)
         } else {
@@ -229,35 +236,35 @@ impl Course {
             let middle = start.midpoint(end);
             Span::new(start.min(middle), end.max(middle))
         };
-        self.shorten_span(cx, others)
+
+        let (span, cost) = self.best_span(cx, free, others);
+        self.span = span;
+        cost
     }
 
-    /// Shortens the span as little as is needed to stay clear of the `others`. With reduced motion,
-    /// shortens it to a single position. Returns the cost of the result.
-    fn shorten_span(&mut self, cx: &Context<'_>, others: &[&Course]) -> f64 {
-        let mut best = self.span;
+    /// Returns the part of `free` that best avoids the `others`, and its cost. With reduced motion,
+    /// that part is a single position.
+    fn best_span(&self, cx: &Context<'_>, free: Span, others: &[&Course]) -> (Span, f64) {
+        let mut best = free;
         let mut best_cost = f64::MAX;
-        for (span, trim) in self.candidate_spans(cx.viewport) {
-            // An overlap can only add to the cost, so such a candidate cannot win.
+        for (span, trim) in self.candidate_spans(free, cx.viewport) {
+            // An overlap can only add to the cost, so a candidate whose trim costs too much is out.
             if TRIM_COST * trim >= best_cost {
                 continue;
             }
 
-            self.span = span;
-            let cost = TRIM_COST * trim + self.overlap(cx.layout, others);
+            let cost = TRIM_COST * trim + self.overlap(span, cx.layout, others);
             if cost < best_cost {
                 best = span;
                 best_cost = cost;
             }
         }
-
-        self.span = best;
-        best_cost
+        (best, best_cost)
     }
 
-    /// Returns the ways to shorten the span, each with how far it departs from the ideal one.
-    fn candidate_spans(&self, viewport: Viewport) -> Vec<(Span, f64)> {
-        let at = |fraction: f64| self.span.at(fraction.clamp(0.0, 1.0));
+    /// Returns the ways to shorten `free`, each with how far it departs from the ideal one.
+    fn candidate_spans(&self, free: Span, viewport: Viewport) -> Vec<(Span, f64)> {
+        let at = |fraction: f64| free.at(fraction.clamp(0.0, 1.0));
         // A dot may overlap anything, so it is never trimmed.
         let trims = if self.shape.has_words() {
             &TRIMS[..]
@@ -274,7 +281,7 @@ impl Course {
                 }
             } else if self.is_cut || self.is_futile {
                 // The message must reach the place where it is lost.
-                candidates.push((Span::new(at(first), self.span.end), first));
+                candidates.push((Span::new(at(first), free.end), first));
             } else {
                 for &last in trims.iter().filter(|&last| first + last < MAX_TOTAL_TRIM) {
                     candidates.push((Span::new(at(first), at(1.0 - last)), first + last));
@@ -284,8 +291,8 @@ impl Course {
         candidates
     }
 
-    /// Sums up by how many pixels the words of this message overlap something along its span.
-    fn overlap(&self, layout: &Layout, others: &[&Course]) -> f64 {
+    /// Sums up by how many pixels the words of this message overlap something along `span`.
+    fn overlap(&self, span: Span, layout: &Layout, others: &[&Course]) -> f64 {
         if !self.shape.has_words() {
             return 0.0;
         }
@@ -294,9 +301,10 @@ impl Course {
         for step in 0..=SAMPLES {
             let progress = f64::from(step) / f64::from(SAMPLES);
             let time_us = self.sent_us + progress * (self.arrives_us - self.sent_us);
-            let area = self.area(progress).grown(1.5);
+            let area = self.area_on(span, progress).grown(1.5);
 
-            // A decision slows the clock, so messages spend much of their time at the start.
+            // Playback slows down while the sender's decision is shown, so a message spends much of
+            // its screen time at the start.
             let weight = if step == 0 { 4.0 } else { 1.0 };
             let messages = others.iter().filter_map(|other| other.words_at(time_us));
             for other in messages.chain(layout.obstacles()) {
@@ -320,18 +328,26 @@ impl Course {
 
     /// Returns the position on the route at this `progress` through the network.
     pub(super) fn place(&self, progress: f64) -> f64 {
+        self.place_on(self.span, progress)
+    }
+
+    fn place_on(&self, span: Span, progress: f64) -> f64 {
         // The simulator drops a message halfway, wherever the picture has the wall.
         let progress = if self.is_cut {
             2.0 * progress
         } else {
             progress
         };
-        self.span.at(progress.min(1.0))
+        span.at(progress.min(1.0))
     }
 
     /// Returns the box of the message at this `progress`, kept clear of the left edge of the picture.
     pub(in crate::cluster) fn area(&self, progress: f64) -> RoundedBox {
-        let mut at = self.route.at(self.place(progress));
+        self.area_on(self.span, progress)
+    }
+
+    fn area_on(&self, span: Span, progress: f64) -> RoundedBox {
+        let mut at = self.route.at(self.place_on(span, progress));
         at.x = at.x.max(self.body.width / 2.0 + 2.0);
         self.body.at(at)
     }
@@ -346,13 +362,16 @@ fn is_injected(message: &InFlightMessage) -> bool {
 
 /// Returns the box and the row from which a message sets out. The attacker sends in another's name.
 fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usize)> {
-    match layout.cards.iter().find(|card| card.clients.is_empty()) {
+    match layout
+        .cards
+        .iter()
+        .find(|card| card.owner == CardOwner::Attacker)
+    {
         Some(attacker) if is_injected(message) => Some((attacker.area, attacker.row)),
         _ => layout.endpoint(message.id.from),
     }
 }
 
-/// Bends `route` toward the middle row of the picture.
 fn bent_inward(layout: &Layout, route: Route) -> Route {
     let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY * layout.font));
     let offset = |route: Route| (route.at(0.5).y - layout.height / 2.0).abs();
@@ -442,7 +461,7 @@ fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
             more: words.entry_count - entries.len() as u64,
         });
 
-        // The most interesting entries are the last to go.
+        // Main entries are the last to go. Once only they are left, the first goes.
         let dropped = entries.iter().position(|entry| !entry.is_main).unwrap_or(0);
         entries.remove(dropped);
     }

@@ -40,11 +40,12 @@ pub(super) struct Flight {
     /// The message's position among those of the pacer.
     pub(super) position: usize,
     pub(super) course: Course,
-    /// The message, around the origin.
+    /// The message, around the origin. `draw` renews it and `arrow` whenever `state` changes.
     pub(super) part: Rc<SvgPart>,
     /// The arrow along its route.
     pub(super) arrow: Option<Rc<SvgPart>>,
     state: FlightState,
+    /// The words for which `course` was planned.
     words: MessageWords,
 }
 
@@ -69,7 +70,8 @@ pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
         if let Some(index) = continued {
             let mut flight = known.swap_remove(index);
             flight.position = position;
-            if std::mem::replace(&mut flight.state, state) != state {
+            if flight.state != state {
+                flight.state = state;
                 flight.draw(cx, shown);
             }
             flights.push(flight);
@@ -160,7 +162,8 @@ impl Flight {
         format!("{prefix}{}", self.id)
     }
 
-    /// Returns whether the plan suits `shown`. On another branch, the same ID can have other words.
+    /// Returns whether the flight's course still suits `shown`. After the user has rewound and
+    /// changed the run, the same ID can belong to a message with other words.
     fn continues_as(&self, shown: &ShownMessage<'_>, state: FlightState) -> bool {
         self.id == shown.message.id
             && self.words == *shown.words

@@ -89,6 +89,7 @@ fn a_refusal_is_labeled_and_outlines_what_was_compared() {
 
 #[test]
 fn logs_show_entries_snapshots_and_what_is_not_stored() {
+    // Each cell reads as its term, followed by its command.
     assert_eq!(after("crash 2").text("log-2"), "1 no-op 1 x=8 1 y=2");
     assert_eq!(after("snapshot 1").text("log-1"), "snapshot to 3");
 
@@ -188,6 +189,7 @@ fn each_link_fault_has_its_own_style_and_label() {
         assert!(screen.part("link-1-2").accessible_name.ends_with(name));
     }
 
+    // Heavy loss is marked even if it affects all ten links.
     assert_eq!(
         Screen::new(LAPTOP, "servers 5; loss 30%", 0)
             .all("lossy")
@@ -203,6 +205,8 @@ fn a_ring_offers_the_links_of_the_selected_server() {
         "servers 25; at 1ms campaign 1; then cut 4 -> 5",
         100,
     );
+
+    // The leader's 24 links are drawn, and the one that is cut.
     assert_eq!(screen.all("link").len(), 25);
 
     screen.options.selection = Selection::Server(ServerId(2));

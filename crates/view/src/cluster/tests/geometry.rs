@@ -42,7 +42,6 @@ fn pairs(layout: &Layout) -> impl Iterator<Item = (ServerId, ServerId)> {
     (1..=count).flat_map(|b| (1..b).map(move |a| (ServerId(a), ServerId(b))))
 }
 
-/// Returns the value of a numeric attribute of an SVG element.
 fn number(element: &str, name: &str) -> Option<f64> {
     let (_, rest) = element.split_once(&format!(" {name}=\""))?;
     rest.split('"').next()?.parse().ok()

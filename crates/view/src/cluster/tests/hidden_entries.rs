@@ -9,9 +9,39 @@ use super::{LAPTOP, Screen};
 use crate::describe::Tone;
 use crate::{run_of, scenarios};
 
-/// The user's moves. A digit taps that server, which crashes or restarts it. `w` writes, `.` waits
-/// for a second, and `,` waits until a write is stored but not committed.
-const EXPERIMENTS: [&str; 5] = ["1.231.3.", "w,1.1.", "23w,123.1.", "3w.13.", "123123."];
+/// Something that the user does.
+#[derive(Clone, Copy)]
+enum Move {
+    /// Crashes this server, or restarts it if it is down.
+    Tap(usize),
+    Write,
+    /// Waits for a second.
+    Wait,
+    /// Waits until a write is stored but not committed.
+    Blink,
+}
+
+const EXPERIMENTS: [&[Move]; 5] = {
+    use Move::{Blink, Tap, Wait, Write};
+    [
+        &[Tap(1), Wait, Tap(2), Tap(3), Tap(1), Wait, Tap(3), Wait],
+        &[Write, Blink, Tap(1), Wait, Tap(1), Wait],
+        &[
+            Tap(2),
+            Tap(3),
+            Write,
+            Blink,
+            Tap(1),
+            Tap(2),
+            Tap(3),
+            Wait,
+            Tap(1),
+            Wait,
+        ],
+        &[Tap(3), Write, Wait, Tap(1), Tap(3), Wait],
+        &[Tap(1), Tap(2), Tap(3), Tap(1), Tap(2), Tap(3), Wait],
+    ]
+};
 
 /// Returns the figures, the built-in scenarios and the first screen, if they hide any entries.
 fn scenarios_that_hide_entries() -> Vec<String> {
@@ -53,8 +83,8 @@ fn entries_appear_once_a_decision_depends_on_them() {
     for text in scenarios_that_hide_entries() {
         for moves in EXPERIMENTS {
             let mut screen = Screen::new(LAPTOP, &text, 600);
-            for symbol in moves.chars() {
-                perform(&mut screen, symbol);
+            for &step in moves {
+                perform(&mut screen, step);
             }
             revealed += usize::from(screen.painter.window.has_indexes);
         }
@@ -62,16 +92,16 @@ fn entries_appear_once_a_decision_depends_on_them() {
     assert!(revealed >= 20, "only {revealed} experiments needed a no-op");
 }
 
-fn perform(screen: &mut Screen, symbol: char) {
-    match symbol {
-        '.' => watch(screen, 1_000_000),
-        ',' => watch(screen, 25_000),
-        'w' => screen.act("write y=1 to leader"),
-        id => {
-            let position = id.to_digit(10).unwrap() as usize - 1;
-            match screen.run.world().hosts().get(position).map(Host::is_up) {
+fn perform(screen: &mut Screen, step: Move) {
+    match step {
+        Move::Wait => watch(screen, 1_000_000),
+        Move::Blink => watch(screen, 25_000),
+        Move::Write => screen.act("write y=1 to leader"),
+        Move::Tap(id) => {
+            match screen.run.world().hosts().get(id - 1).map(Host::is_up) {
                 Some(true) => screen.act(&format!("crash {id}")),
                 Some(false) => screen.act(&format!("restart {id}")),
+                // The scenario has fewer servers.
                 None => {}
             }
         }

@@ -9,7 +9,9 @@ use crate::cluster::geometry::RoundedBox;
 use crate::cluster::{Painter, Pose};
 use crate::selection::Selection;
 
-/// Returns the areas of the messages with words.
+/// The overlap that goes unnoticed, in pixels.
+const TOLERATED_OVERLAP: f64 = 2.0;
+
 fn worded_areas(screen: &Screen) -> Vec<RoundedBox> {
     let shown: Vec<_> = screen.pacer.messages().collect();
     screen
@@ -45,7 +47,7 @@ fn a_broadcast_covers_neither_itself_nor_a_server() {
                     let obstacles = screen.painter.layout.obstacles();
                     for other in obstacles.chain(areas[..index].to_vec()) {
                         assert!(
-                            area.gap(other) > -2.0,
+                            area.gap(other) > -TOLERATED_OVERLAP,
                             "{kind} of {candidate} in {count}: {area:?} {other:?}"
                         );
                     }
@@ -84,6 +86,7 @@ fn a_message_dies_at_the_wall_and_fades() {
     );
     screen.play_until(|screen| screen.all("lost").len() == 3);
 
+    // The three requests to the other side stop just above the wall, still fully opaque.
     let wall = screen.painter.layout.wall(2)[0].y;
     for part in screen.all("lost") {
         assert!(part.markup.contains("cross") && part.control.is_none());
@@ -111,7 +114,11 @@ fn the_messages_of_an_isolated_server_stay_on_its_side() {
         assert!(!areas.is_empty());
         for area in areas {
             assert!(area.center.y + area.height / 2.0 < layout.wall(1)[0].y);
-            assert!(layout.obstacles().all(|server| area.gap(server) > -2.0));
+            assert!(
+                layout
+                    .obstacles()
+                    .all(|server| area.gap(server) > -TOLERATED_OVERLAP)
+            );
         }
     }
 }
@@ -126,6 +133,7 @@ fn servers_slide_to_their_seats_unless_motion_is_reduced() {
         let has_arrived =
             |screen: &Screen| [screen.pose("server-3"), screen.pose("log-3")] == second_seat;
 
+        // S3 takes the second seat. Sliding there takes 700 ms.
         screen.act("partition 1 3 | rest");
         screen.play(350.0);
         assert_eq!(has_arrived(&screen), reduced_motion);
@@ -151,7 +159,7 @@ fn with_reduced_motion_the_same_words_rest() {
             assert_eq!(*poses.entry(part.key.clone()).or_insert(pose), pose);
         }
     }
-    assert!(poses.len() >= 12);
+    assert!(poses.len() >= 12, "too few messages were compared");
 }
 
 #[test]
@@ -224,6 +232,8 @@ fn unchanged_parts_are_reused_and_match_a_fresh_drawing() {
             .count();
         total += screen.parts.len();
     }
+
+    // More than 80% of the parts are reused.
     assert!(5 * kept > 4 * total, "{kept} of {total}");
 }
 

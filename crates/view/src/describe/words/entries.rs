@@ -73,8 +73,10 @@ fn command_text(command: &Command) -> String {
     }
 }
 
-/// Returns whether the simulator made up `command` for an initial log. A forged command has no
-/// sequence number either, but another value.
+/// Returns whether the simulator made up `command` to fill a scenario's initial log.
+///
+/// A filler has sequence number 0 and sets `x` to `<index>.<term>`. The sequence number alone is not
+/// enough, because a forged command also has 0.
 pub(crate) fn is_filler(entry: &Entry<Command>, command: &Command) -> bool {
     command.sequence() == 0 && command_text(command) == format!("x={}.{}", entry.index, entry.term)
 }
@@ -93,11 +95,11 @@ pub(super) fn range_text(world: &ScenarioWorld, first: Index, last: Index) -> St
 /// The importance of an entry to a viewer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Interest {
-    /// A no-op that the picture leaves out.
+    /// A no-op that the cluster view leaves out.
     Hidden,
     /// A command of generated load.
     Load,
-    /// A no-op in the picture.
+    /// A no-op that the cluster view shows.
     Noop,
     /// A manual client's command, or a configuration.
     Content,
@@ -193,7 +195,8 @@ impl Change {
     }
 }
 
-/// Returns the configuration that `entry` replaces, if a log that contains the entry still tells.
+/// Returns the configuration that `entry` replaces, from the first server whose log contains
+/// the entry. Returns `None` if that configuration is compacted away or too far back.
 fn configuration_before(world: &ScenarioWorld, entry: &Entry<Command>) -> Option<Configuration> {
     let node = world
         .hosts()

@@ -10,7 +10,6 @@ use super::{Label, Step};
 use crate::describe::STEADY_PERMILLE;
 use crate::t;
 
-/// The kind and the text of a label.
 type Words = (LabelKind, &'static str);
 
 /// Returns the label for a fault, a recovery or a rejected attack at the server.
@@ -145,20 +144,26 @@ pub(crate) fn cut_peers(world: &ScenarioWorld, id: ServerId) -> usize {
         .count()
 }
 
-/// Notices the end of a partition or a one-way cut. A wall or a mark that vanishes is easy to miss.
+/// Notices the end of a partition or a one-way cut. That gets a label, because the cluster view
+/// otherwise shows it only by no longer drawing the cut, which is easy to miss.
+#[derive(Clone, Debug)]
+pub(super) struct CutTracker {
+    /// The cuts as of the latest action.
+    current: Cuts,
+    /// The cuts that the latest event has ended. A server counts only if all its links are back.
+    ended: Cuts,
+}
+
 #[derive(Clone, Debug, Default)]
-pub(super) struct Cuts {
+struct Cuts {
+    /// The [one-way cuts](one_way_cuts), as pairs of sender and receiver.
     one_way: Vec<(ServerId, ServerId)>,
     /// The servers that are cut off from at least half of the cluster.
     cut_off: Vec<ServerId>,
-    /// The one-way cuts that the latest event has ended.
-    healed: Vec<(ServerId, ServerId)>,
-    /// The servers that were cut off until the latest event restored all their links.
-    reconnected: Vec<ServerId>,
 }
 
 impl Cuts {
-    pub(super) fn new(world: &ScenarioWorld) -> Cuts {
+    fn of(world: &ScenarioWorld) -> Cuts {
         let mut cuts = Cuts::default();
         for from in world.hosts().iter().map(Host::id) {
             cuts.one_way
@@ -170,25 +175,36 @@ impl Cuts {
         cuts
     }
 
-    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
-        self.healed.clear();
-        self.reconnected.clear();
+    fn ended_in(mut self, world: &ScenarioWorld) -> Cuts {
+        self.one_way.retain(|&(from, to)| is_open(world, from, to));
+        self.cut_off.retain(|&id| cut_peers(world, id) == 0);
+        self
+    }
+}
 
+impl CutTracker {
+    pub(super) fn new(world: &ScenarioWorld) -> CutTracker {
+        CutTracker {
+            current: Cuts::of(world),
+            ended: Cuts::default(),
+        }
+    }
+
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         if matches!(world.event().kind, EventKind::Acted { .. }) {
-            let before = std::mem::replace(self, Cuts::new(world));
-            self.healed = before.one_way;
-            self.healed.retain(|&(from, to)| is_open(world, from, to));
-            self.reconnected = before.cut_off;
-            self.reconnected.retain(|&id| cut_peers(world, id) == 0);
+            let previous = std::mem::replace(&mut self.current, Cuts::of(world));
+            self.ended = previous.ended_in(world);
+        } else {
+            self.ended = Cuts::default();
         }
     }
 
     pub(super) fn label(&self, step: &Step<'_>) -> Option<Label> {
         let id = step.host.id();
-        let text = if self.reconnected.contains(&id) {
+        let text = if self.ended.cut_off.contains(&id) {
             t!("does-reconnect")
         } else {
-            let &(_, peer) = self.healed.iter().find(|(from, _)| *from == id)?;
+            let &(_, peer) = self.ended.one_way.iter().find(|(from, _)| *from == id)?;
             &t!("does-regain-link", peer)
         };
         // A server that is down would seem to be back.

@@ -60,7 +60,7 @@ pub enum WordsKind {
     LoadReply,
     /// A message of another implementation that its adapter does not describe.
     Undescribed,
-    /// A message that the scenario leaves out of the picture.
+    /// A message that the scenario leaves out of the cluster view.
     Hidden,
 }
 
@@ -97,7 +97,8 @@ impl WordsKind {
     }
 }
 
-/// A label's subject. If a server does several things in one event, the later kind is shown.
+/// A label's subject. If a server does several things in one event, the kind that is declared
+/// last here is shown.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LabelKind {
     /// A server takes or sends a snapshot.
@@ -168,11 +169,20 @@ impl LabelKind {
             | Self::Reconnection
             | Self::Recovery
             | Self::ClientResult => Tone::Agreement,
-            _ => Tone::Refusal,
+            Self::RequestRefused
+            | Self::VoteRefused
+            | Self::LogBehind
+            | Self::OldTerm
+            | Self::Mismatch
+            | Self::CommitWithheld
+            | Self::StepDown
+            | Self::Overwrite
+            | Self::AttackRejected
+            | Self::Fault => Tone::Refusal,
         }
     }
 
-    /// Returns the part of the picture without which such a label makes no sense.
+    /// Returns the details that the cluster view must show for a label of this kind to make sense.
     pub(super) fn subject(self) -> Details {
         match self {
             Self::Vote

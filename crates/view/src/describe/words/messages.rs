@@ -43,14 +43,12 @@ pub struct MessageWords {
 }
 
 impl MessageWords {
-    /// Sets the text to use where space is short.
-    fn or_short(mut self, text: impl Into<Cow<'static, str>>) -> MessageWords {
+    fn with_short_text(mut self, text: impl Into<Cow<'static, str>>) -> MessageWords {
         self.short_text = text.into();
         self
     }
 }
 
-/// Returns the words on a message that the latest event has sent.
 pub(super) fn words(
     narrator: &Narrator,
     world: &ScenarioWorld,
@@ -126,10 +124,12 @@ fn response_words(world: &ScenarioWorld, to: Address, body: &ResponseBody) -> Me
     match body {
         ResponseBody::Done { outcome, .. } => match outcome {
             CommandResult::Mismatch { .. } => {
-                refuse(Kind::ClientResult, t!("says-value-differs")).or_short(t!("says-no"))
+                refuse(Kind::ClientResult, t!("says-value-differs")).with_short_text(t!("says-no"))
             }
             CommandResult::Expired => say(Kind::ClientResult, t!("says-duplicate")),
-            _ => say(Kind::ClientResult, t!("says-done")),
+            CommandResult::Done | CommandResult::Value { .. } => {
+                say(Kind::ClientResult, t!("says-done"))
+            }
         },
         ResponseBody::Value { value: None, .. } => say(Kind::ClientResult, t!("says-unset")),
         ResponseBody::Value {
@@ -152,7 +152,6 @@ fn response_words(world: &ScenarioWorld, to: Address, body: &ResponseBody) -> Me
     }
 }
 
-/// Returns the words on a response to generated load, which say only whether the request succeeded.
 fn load_response_words(body: &ResponseBody) -> MessageWords {
     match body {
         ResponseBody::Done {
@@ -217,7 +216,7 @@ impl<'a> Exchange<'a> {
                 say(Kind::Snapshot, t!("says-snapshot-query"))
             }
             Body::InstallSnapshot { .. } => {
-                say(Kind::Snapshot, t!("says-snapshot-part")).or_short(t!("says-snapshot"))
+                say(Kind::Snapshot, t!("says-snapshot-part")).with_short_text(t!("says-snapshot"))
             }
             Body::InstallSnapshotReply {
                 installed: true, ..
@@ -246,7 +245,7 @@ impl<'a> Exchange<'a> {
                 match_index: Some(index),
                 ..
             } => self.acknowledgment(Index(index)),
-            MessageInfo::AppendEntriesReply { .. } if self.follows_entries() => {
+            MessageInfo::AppendEntriesReply { .. } if self.is_prompted_by_entries() => {
                 let last = self.from.node().log().last().index;
                 self.acknowledgment_of(last, last)
             }
@@ -273,8 +272,9 @@ impl<'a> Exchange<'a> {
             }) => refuse(kind, t!("says-no")),
             Some(refusal) if self.message.tampering.is_none() => {
                 let reason = refusal.reason_text(self.world.details());
-                refuse(kind, t!("says-no-because", reason)).or_short(refusal.short_text())
+                refuse(kind, t!("says-no-because", reason)).with_short_text(refusal.short_text())
             }
+            // The narrator has missed the decision, or the attacker has tampered with the reply.
             _ => refuse(kind, t!("says-no")),
         }
     }
@@ -333,8 +333,9 @@ impl<'a> Exchange<'a> {
         }
     }
 
-    /// The adapter describes only the indexes. The sender's log tells whether they are of interest,
-    /// but a faulty sender may have put other entries into the message, so it shows no cells.
+    /// Returns the words on another implementation's `AppendEntries`, whose adapter reports only the
+    /// indexes of the entries. They get no cells, because a faulty sender may have sent other
+    /// entries than those in its log.
     fn external_append(&self) -> MessageWords {
         let Some((first, last)) = self.message.packet.entry_range() else {
             return self.routine_append(None);
@@ -374,13 +375,14 @@ impl<'a> Exchange<'a> {
         arrives && (!follows || receiver.term() != self.message.id.term)
     }
 
-    /// Returns the words on an acknowledgment of the log up to `last`. One that tells the leader
-    /// nothing new reads like a reply to a heartbeat.
+    /// Returns the words on an acknowledgment of the log up to `last`. If it tells the leader
+    /// nothing new, it reads like a reply to a heartbeat.
     fn acknowledgment(&self, last: Index) -> MessageWords {
         let leader = self.to.node();
         let is_new = match leader.follower(self.from.id()) {
             Some(progress) => progress.match_index < last,
-            None => self.follows_entries(),
+            // The receiver has no record of this follower's progress, so go by the latest event.
+            None => self.is_prompted_by_entries(),
         };
         if !is_new {
             return say(Kind::HeartbeatReply, t!("says-ok"));
@@ -422,7 +424,6 @@ impl<'a> Exchange<'a> {
         None
     }
 
-    /// Returns the words on an acknowledgment whose news is the entries `first..=last`.
     fn acknowledgment_of(&self, first: Index, last: Index) -> MessageWords {
         let node = self.from.node();
         // With a rule disabled, a follower acknowledges entries before they are on its disk.
@@ -441,7 +442,7 @@ impl<'a> Exchange<'a> {
     }
 
     /// Returns whether the latest event delivered entries or finished a disk write.
-    fn follows_entries(&self) -> bool {
+    fn is_prompted_by_entries(&self) -> bool {
         match &self.world.event().kind {
             EventKind::Delivered { packet, .. } => {
                 packet.as_ref().and_then(Packet::entry_range).is_some()
@@ -481,7 +482,7 @@ impl<'a> Exchange<'a> {
 }
 
 fn pre_vote_request() -> MessageWords {
-    say(Kind::PreVoteRequest, t!("says-pre-vote")).or_short(t!("says-pre-vote.short"))
+    say(Kind::PreVoteRequest, t!("says-pre-vote")).with_short_text(t!("says-pre-vote.short"))
 }
 
 fn entry_words(world: &ScenarioWorld, entries: &[Entry<Command>]) -> MessageWords {

@@ -25,7 +25,7 @@ use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, Se
 
 pub use entries::{EntryCell, cell_text};
 pub(crate) use entries::{SHORT_KEY_CHARS, is_filler};
-use faults::Cuts;
+use faults::CutTracker;
 pub(crate) use faults::{cut_peers, fault_label, one_way_cuts};
 pub use kinds::{LabelKind, Tone, WordsKind};
 pub use messages::MessageWords;
@@ -69,6 +69,8 @@ impl Label {
 /// A server often replies only after a disk write, so the event that sends a reply does not tell
 /// why. The narrator remembers that. If it has missed the decision, the reply gives no reason.
 ///
+/// Call [`Narrator::observe`] after each event, and before asking for that event's words.
+///
 /// ```
 /// use raftworks_scenario::{Scenario, ScenarioWorld};
 /// use raftworks_view::describe::Narrator;
@@ -90,13 +92,13 @@ pub struct Narrator {
     after: Vec<ServerState>,
     /// The highest commit index that any server was seen to have before the latest event.
     committed: Index,
-    cuts: Cuts,
+    cuts: CutTracker,
     refusals: Refusals,
-    /// The round that each server's latest manual read waited for.
+    /// For each server, the heartbeat round that must be acknowledged to confirm the latest read
+    /// of a manual client.
     read_rounds: Vec<Option<ReadRound>>,
 }
 
-/// The heartbeat round that confirms a read.
 #[derive(Clone, Copy, Debug)]
 struct ReadRound {
     /// The leader's term when the read arrived.
@@ -118,7 +120,7 @@ impl Narrator {
                 .map(Host::committed)
                 .max()
                 .unwrap_or_default(),
-            cuts: Cuts::new(world),
+            cuts: CutTracker::new(world),
             refusals: Refusals::default(),
             read_rounds: Vec::new(),
         }
@@ -146,6 +148,7 @@ impl Narrator {
         self.observe_reads(world);
     }
 
+    /// Relies on `after` being up to date.
     fn observe_reads(&mut self, world: &ScenarioWorld) {
         self.read_rounds.resize(self.after.len(), None);
         for &(server, note) in &world.event().notes {

@@ -7,7 +7,6 @@ use raftworks_sim::{MessageId, Note, Packet, Role};
 use super::{Label, LabelKind, Step, decisions, replication};
 use crate::t;
 
-/// Adds a label for each thing that the server was seen to do in the latest event.
 pub(super) fn add_labels(step: &Step<'_>, labels: &mut Vec<Label>) {
     for &id in &step.world.event().sent {
         labels.extend(reply_label(step, id));

@@ -21,7 +21,8 @@ pub(super) struct Refusal {
     reply_term: Term,
     reply_kind: MessageKind,
     reason: Reason,
-    /// The meaning of the reply, if the refusal is routine and needs no label.
+    /// Set if the refusal concerns only generated load or a hidden no-op. It then gets no label, and
+    /// its reply is shown as this kind of routine message.
     pub(super) routine: Option<WordsKind>,
 }
 
@@ -175,7 +176,7 @@ impl Refusal {
         step.label(LabelKind::VoteRefused, &text)
     }
 
-    /// Blames the message, because its sender may have reached the new term by now.
+    /// Calls the message outdated and not its sender, which may have reached the new term by now.
     fn old_term_label(self, step: &Step<'_>) -> Label {
         let mut text = t!("reason-outdated.label", peer = self.peer);
         if let EventKind::Delivered { packet, .. } = &step.world.event().kind
@@ -197,6 +198,7 @@ impl Refusal {
 /// Matches refusals with their replies, which a server sends in the order of its decisions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Refusals {
+    /// The refusals whose replies have not been sent yet, oldest first.
     unsent: Vec<Refusal>,
     /// The refusals that the latest event has sent.
     sent: Vec<(MessageId, Refusal)>,
@@ -241,6 +243,7 @@ impl Refusals {
 /// Returns whether a server itself sent `message`, and may have meant it as a refusal.
 fn was_sent_as_refusal(message: &InFlightMessage) -> bool {
     match (&message.packet, message.copy_of, message.tampering) {
+        // The attacker may have turned a refusal into something else.
         (_, None, Some(Tampering::Altered)) => true,
         (Packet::Raft(reply), None, None) => matches!(
             reply.body,

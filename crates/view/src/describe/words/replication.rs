@@ -127,8 +127,8 @@ fn holders(step: &Step<'_>, index: Index) -> Vec<ServerId> {
     holders
 }
 
-/// Returns the label of a server that has removed the entries `first..=last`, unless the picture
-/// showed none of them.
+/// Returns the label of a server that has removed the entries `first..=last`, unless the cluster
+/// view showed none of them.
 pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<Label> {
     let log = step.host.node().log();
     let mut removed = Vec::new();
@@ -138,17 +138,15 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
         }
     }
 
-    // Only the end of a long log is remembered.
-    let mut count = last.0.saturating_sub(first.0) as usize + 1;
-    if removed.len() == count {
+    // Only the end of a long log is remembered, so `removed` may be incomplete.
+    let total = last.0.saturating_sub(first.0) as usize + 1;
+    let (first_removed, count) = if removed.len() == total {
         // With a rule disabled, a follower removes matching entries and appends them again.
         removed.retain(|&entry| log.get(entry.index) != Some(entry));
         removed.retain(|entry| Interest::of(step.world, entry) != Interest::Hidden);
-        count = removed.len();
-    }
-    let first_removed = match removed.first() {
-        Some(entry) if removed.len() == count => entry.index,
-        _ => first,
+        (removed.first()?.index, removed.len())
+    } else {
+        (first, total)
     };
 
     let mut names: Vec<_> = removed
@@ -158,7 +156,6 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
     // A retried write can be in the log twice, which reads better as a count.
     names.dedup();
     let what = match count {
-        0 => return None,
         1 | 2 if names.len() == count => names.join(", "),
         1 => range_text(step.world, first_removed, first_removed),
         _ => t!("says-entries", count),

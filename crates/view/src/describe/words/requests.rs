@@ -84,6 +84,7 @@ fn effect_label(step: &Step<'_>, effect: &Effect) -> Option<Label> {
         } => &t!("does-refuse-request.redirect", leader),
         _ if step.host.node().is_external() => t!("does-refuse-request"),
         Effect::Refused { reason, .. } => refusal_text(reason),
+        // The remaining case is a redirect by a server that knows no leader.
         _ => t!("does-refuse-request.no-leader"),
     };
     Some(step.label(LabelKind::RequestRefused, text))
@@ -146,7 +147,8 @@ pub(super) fn client_label(world: &ScenarioWorld) -> Option<Label> {
     if let EventKind::Delivered { message, packet } = &event.kind
         && let (Address::Client(client), Some(Packet::Response(response))) = (message.to, packet)
     {
-        // While requests overlap, the card counts them, and only the last result gets a label.
+        // Requests that have a home server may overlap. The client's card in the cluster view counts
+        // them, so a result gets no label while one of them is still pending.
         let pending = world.clients().get(client.0 as usize)?.in_flight();
         if pending.iter().any(|request| request.home().is_some()) {
             return None;

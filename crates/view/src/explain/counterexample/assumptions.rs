@@ -3,6 +3,8 @@
 //! Without them, a property can be violated although every server acts correctly. They are listed as
 //! things that happened. Whether one of them caused the violation is not examined.
 
+use std::mem::discriminant;
+
 use raftworks_scenario::{DataLoss, MarkKind, Run, ScenarioWorld};
 use raftworks_sim::{Action, ClockFault, DiskFault, EventKind, Fault, Host, Rule, ServerId};
 
@@ -50,21 +52,22 @@ impl BrokenAssumption {
         t!("assumption-broken", happened)
     }
 
-    /// Adds the servers of `other` if it is of the same kind. Returns whether it is.
-    fn absorb(&mut self, other: &BrokenAssumption) -> bool {
-        use BrokenAssumption::{
-            Attack, ClockBeyondBound, DataErased, ForcedConfiguration, LyingDisks,
-        };
+    fn is_same_kind(&self, other: &BrokenAssumption) -> bool {
+        match (self, other) {
+            (Self::DataErased(_, ours), Self::DataErased(_, theirs)) => ours == theirs,
+            _ => discriminant(self) == discriminant(other),
+        }
+    }
 
-        let (servers, more) = match (self, other) {
-            (Attack, Attack) => return true,
-            (DataErased(servers, ours), DataErased(more, theirs)) if ours == theirs => {
-                (servers, more)
-            }
-            (LyingDisks(servers), LyingDisks(more))
-            | (ForcedConfiguration(servers), ForcedConfiguration(more))
-            | (ClockBeyondBound(servers), ClockBeyondBound(more)) => (servers, more),
-            _ => return false,
+    /// Adds the servers of `other`, which must be of the same kind.
+    fn merge(&mut self, other: &BrokenAssumption) {
+        let ((Self::DataErased(servers, _), Self::DataErased(more, _))
+        | (Self::LyingDisks(servers), Self::LyingDisks(more))
+        | (Self::ForcedConfiguration(servers), Self::ForcedConfiguration(more))
+        | (Self::ClockBeyondBound(servers), Self::ClockBeyondBound(more))) = (self, other)
+        else {
+            // The other kinds name no servers.
+            return;
         };
 
         for &server in more {
@@ -72,7 +75,6 @@ impl BrokenAssumption {
                 servers.insert(position, server);
             }
         }
-        true
     }
 }
 
@@ -95,13 +97,18 @@ pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumptio
         .take_while(|&number| number < failure);
     for number in actions.chain([failure]) {
         cursor.skip_to_checkpoint(run, number);
-        while cursor.moment() <= number && cursor.step(run).is_some() {}
+        while cursor.moment() <= number {
+            if cursor.step(run).is_none() {
+                break;
+            }
+        }
 
         let mut found = broken_by_last_event(cursor.world());
         found.extend(drifting_clocks(cursor.world()));
         for broken in found {
-            if !all.iter_mut().any(|known| known.absorb(&broken)) {
-                all.push(broken);
+            match all.iter_mut().find(|known| known.is_same_kind(&broken)) {
+                Some(known) => known.merge(&broken),
+                None => all.push(broken),
             }
         }
     }
@@ -113,7 +120,6 @@ pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumptio
     all
 }
 
-/// Returns the assumptions that the latest event of `world` breaks.
 fn broken_by_last_event(world: &ScenarioWorld) -> Vec<BrokenAssumption> {
     let Some(EventKind::Acted {
         action,

@@ -17,7 +17,7 @@ use crate::scenarios::rule_examples::example;
 
 /// How long past the original violation a replay must keep the property. Enabling a rule can merely
 /// delay the violation, for example when a vote has to wait for a disk write.
-const GRACE_PERIOD_US: u64 = 500_000;
+pub(super) const GRACE_PERIOD_US: u64 = 500_000;
 
 /// Returns the disabled rule whose example `run` plays, if there is one.
 pub(super) fn demonstrated_rule(run: &Run) -> Option<Rule> {
@@ -83,11 +83,17 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
             return false;
         }
 
+        // A recorded action goes first only if it is strictly earlier than the next event.
         let next = world.next_time();
         let is_due = |time| next.is_none_or(|next| time < next);
         if let Some(recorded) = actions.next_if(|recorded| is_due(recorded.time)) {
             world.act(recorded.time, recorded.action.clone());
-        } else if next.is_none_or(|next| next > until) || world.step().is_none() {
+            continue;
+        }
+
+        // The property has held if the grace period is over or the run cannot continue.
+        let event = world.next_event_by(until);
+        if event.is_none() {
             return true;
         }
     }

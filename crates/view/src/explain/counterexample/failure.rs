@@ -100,7 +100,6 @@ pub(super) fn failing_violation(run: &Run) -> Option<Violation> {
     first_with_impact(known, min_impact)
 }
 
-/// Simulates a fork of `run` up to `until`, and returns its first harmful violation.
 fn look_ahead_for_harm(run: &Run, until: Time) -> Option<Violation> {
     let mut ahead = run.fork();
     ahead.seek(run.frontier());

@@ -28,6 +28,7 @@ use steps::{KeyEvent, LaterRepair, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, Vi
 use text::{disabled_rule_text, property_objection, rule_objection, to_sentence};
 
 use crate::cluster::CauseArrow;
+use crate::describe::FaultText;
 use crate::i18n::duration;
 use crate::markup::emphasis;
 use crate::{describe, t};
@@ -163,15 +164,17 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
 
     let cause = find_cause(run, violation, &assumptions);
     let (decisive_event, max_steps) = match cause {
-        Some(Cause::BrokenRule(_, event) | Cause::Lie(event)) => (event, MAX_STEPS_WITH_CULPRIT),
+        Some(Cause::BrokenRule { event, .. } | Cause::Lie { event }) => {
+            (event, MAX_STEPS_WITH_CULPRIT)
+        }
         None => (first.event, MAX_STEPS),
     };
     let focus = ViolationFocus::new(&violation.detail);
     let events = steps::key_events(run, &focus, decisive_event, violation.event, max_steps);
 
     let blame = match (cause, find_event(&events, decisive_event)) {
-        (Some(Cause::BrokenRule(rule, _)), _) => Blame::rule(&events, decisive_event, rule),
-        (Some(Cause::Lie(_)), Some(lie)) => Blame::lie(lie),
+        (Some(Cause::BrokenRule { rule, .. }), _) => Blame::rule(&events, decisive_event, rule),
+        (Some(Cause::Lie { .. }), Some(lie)) => Blame::lie(lie),
         _ => Blame::first_violation(decisive_event, first),
     };
     let mut steps = steps(&events, Some(&blame));
@@ -182,7 +185,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     let headline = text::headline(&violation.detail);
     let observation = observation::observation(run, violation);
     let explanation = match cause {
-        Some(Cause::BrokenRule(rule, _)) => disabled_rule_text(rule),
+        Some(Cause::BrokenRule { rule, .. }) => disabled_rule_text(rule),
         _ => describe::property_meaning(violation.property).to_owned(),
     };
     // Only some violations have a short headline of their own.
@@ -206,13 +209,12 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     }
 }
 
-/// The event on which a violation can be blamed.
 #[derive(Clone, Copy)]
 enum Cause {
-    /// A server broke this disabled rule in this event.
-    BrokenRule(Rule, u64),
-    /// An attacker sent a false message in this event.
-    Lie(u64),
+    /// A server broke a disabled rule.
+    BrokenRule { rule: Rule, event: u64 },
+    /// An attacker sent a false message.
+    Lie { event: u64 },
 }
 
 fn find_cause(run: &Run, violation: &Violation, assumptions: &[BrokenAssumption]) -> Option<Cause> {
@@ -220,9 +222,12 @@ fn find_cause(run: &Run, violation: &Violation, assumptions: &[BrokenAssumption]
     match assumptions {
         [BrokenAssumption::DisabledRules(_)] => {
             let (rule, event) = decisive::find_decisive_event(run, violation)?;
-            Some(Cause::BrokenRule(rule, event))
+            Some(Cause::BrokenRule { rule, event })
         }
-        [BrokenAssumption::Attack] => steps::last_lie(run, violation.event).map(Cause::Lie),
+        [BrokenAssumption::Attack] => {
+            let event = steps::last_lie(run, violation.event)?;
+            Some(Cause::Lie { event })
+        }
         _ => None,
     }
 }
@@ -232,19 +237,18 @@ struct Blame {
     event: u64,
     /// The text that replaces the event's usual sentence.
     sentence: String,
-    /// See [`CounterexampleStep::objection`].
     objection: String,
     /// The server that broke a rule, with its label.
     culprit: Option<(ServerId, String)>,
 }
 
 impl Blame {
-    /// Blames the server that broke `rule` in `event`.
     fn rule(events: &[KeyEvent], event: u64, rule: Rule) -> Blame {
+        // The text needs a server. The first one stands in if the event happened on none.
         let server = find_event(events, event)
             .and_then(KeyEvent::server)
             .unwrap_or(ServerId(1));
-        let (sentence, label) = describe::fault_text(rule, server);
+        let FaultText { sentence, label } = describe::fault_text(rule, server);
         Blame {
             event,
             sentence,
@@ -323,7 +327,6 @@ fn find_event(events: &[KeyEvent], number: u64) -> Option<&KeyEvent> {
         .find(|key_event| key_event.event.number == number)
 }
 
-/// Converts events to steps. `blame` describes the decisive step, if there is one.
 fn steps(events: &[KeyEvent], blame: Option<&Blame>) -> Vec<CounterexampleStep> {
     events
         .iter()
@@ -455,10 +458,11 @@ fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> V
             } else {
                 t!("counterexample-vote")
             };
-            if shown
+            // A vote is outdated once its candidate is in another term.
+            let is_current = shown
                 .server_state(candidate)
-                .is_some_and(|(shown_term, _)| shown_term == term)
-            {
+                .is_some_and(|(shown_term, _)| shown_term == term);
+            if is_current {
                 arrows.push(CauseArrow {
                     from: voter,
                     to: candidate,
@@ -476,6 +480,7 @@ fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> V
                 MessageKind::RequestVoteReply => t!("counterexample-vote"),
                 other => describe::message_name(other),
             };
+            // This arrow replaces those drawn earlier between the same servers.
             arrows.retain(|other| (other.from, other.to) != (from, to));
             arrows.push(CauseArrow {
                 from,

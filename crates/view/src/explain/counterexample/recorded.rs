@@ -38,6 +38,7 @@ impl RecordedFailure {
         to_sentence(&match self {
             RecordedFailure::Violation(violation) => violation.detail.to_string(),
             RecordedFailure::Liveness(_, missed) => {
+                // Round the time limit down to whole milliseconds, for readability.
                 let mut missed = missed.clone();
                 if let LivenessFailure::Leader { within_us, .. }
                 | LivenessFailure::Responses { within_us, .. } = &mut missed
@@ -74,7 +75,8 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         RecordedFailure::Liveness(..) => (ViolationFocus::default(), Vec::new()),
     };
 
-    // The first violation within reach is always among the steps, like a decisive event.
+    // The steps include the first violation among the last `MAX_LOOK_BACK_EVENTS` events, in place
+    // of a decisive event.
     let last = failure.event();
     let first = run
         .latest()
@@ -171,7 +173,8 @@ fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[V
     step.objection = (!notes.is_empty()).then(|| notes.join(" "));
 }
 
-/// Describes the last step as the missed deadline, because its event is merely the first after that.
+/// Describes the last step as the missed deadline. The step's own event is irrelevant: it is merely
+/// the first event after that deadline.
 fn mark_liveness_failure(step: &mut CounterexampleStep) {
     t!("recording-no-recovery").clone_into(&mut step.sentence);
     step.objection = Some(t!("counterexample-is-violated", property = liveness::NAME) + ".");

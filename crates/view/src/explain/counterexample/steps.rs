@@ -24,20 +24,21 @@ pub(super) const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 #[derive(Clone, Debug)]
 pub(super) struct KeyEvent {
     pub event: Event,
-    /// Description of the event.
+    /// Description of the event. It takes a replay, so [`key_events`] fills it in last, for the
+    /// events that remain selected.
     pub sentence: String,
     /// The term and role of each server after the event.
     servers: Vec<(Term, Role)>,
-    /// Faults that the event injected and that have not been repaired.
-    faults: Vec<Repair>,
-    /// Repairs of the event's faults that are not steps of their own.
+    /// The repairs that the event's faults still need. Each moves to `repairs` once it is made.
+    pending_repairs: Vec<Repair>,
+    /// The repairs that later events made, except for those that are steps of their own.
     pub repairs: Vec<LaterRepair>,
 }
 
-/// A repair, with the event that made it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LaterRepair {
     pub repair: Repair,
+    /// The number of the event that made the repair.
     event: u64,
     pub time: Time,
 }
@@ -49,9 +50,13 @@ enum Relevance {
     Irrelevant,
     /// The event repeats the step before it.
     Repetitive,
+    /// The network heals.
     Marginal,
+    /// One of two rival leaders starts its election, or a server appends the entry in question.
     Low,
+    /// Background, such as a restart, a partition or a membership change.
     Medium,
+    /// A turning point, such as a crash or the election of a leader.
     High,
     /// The event is a vote, a commit, a removal or a response that the violation may rest on.
     Evidence,
@@ -68,8 +73,7 @@ pub(super) enum Repair {
     Heal,
 }
 
-/// Returns the repairs that `world` needs.
-fn faults(world: &ScenarioWorld) -> Vec<Repair> {
+fn needed_repairs(world: &ScenarioWorld) -> Vec<Repair> {
     let down = world.hosts().iter().filter(|host| !host.is_up());
     let is_cut = world.links().any(|link| link.cut);
     let restarts = down.map(|host| Repair::Restart(host.id()));
@@ -77,7 +81,8 @@ fn faults(world: &ScenarioWorld) -> Vec<Repair> {
 }
 
 impl KeyEvent {
-    /// Creates the key event for `event`, which led to `world`. `before` lists the earlier faults.
+    /// Creates the key event for `event`, which led to `world`. `before` lists the repairs that
+    /// were needed already.
     fn new(event: &Event, world: &ScenarioWorld, before: &[Repair]) -> KeyEvent {
         // A partition is a new fault even if links were cut before.
         let is_partition = matches!(
@@ -87,31 +92,33 @@ impl KeyEvent {
                 ..
             }
         );
-        let mut faults = faults(world);
-        faults.retain(|fault| !before.contains(fault) || (is_partition && *fault == Repair::Heal));
+        let mut pending_repairs = needed_repairs(world);
+        pending_repairs
+            .retain(|repair| !before.contains(repair) || (is_partition && *repair == Repair::Heal));
 
         let nodes = world.hosts().iter().map(Host::node);
         KeyEvent {
             event: event.clone(),
             sentence: String::new(),
             servers: nodes.map(|node| (node.term(), node.role())).collect(),
-            faults,
+            pending_repairs,
             repairs: Vec::new(),
         }
     }
 
-    /// Records `event` as the repair of each own fault that is not among those `remaining`.
+    /// Credits `event` with each pending repair that is not among those `remaining` after it.
     fn note_repairs(&mut self, event: &Event, remaining: &[Repair]) {
         let repaired = self
-            .faults
+            .pending_repairs
             .iter()
-            .filter(|fault| !remaining.contains(fault));
+            .filter(|repair| !remaining.contains(repair));
         self.repairs.extend(repaired.map(|&repair| LaterRepair {
             repair,
             event: event.number,
             time: event.time,
         }));
-        self.faults.retain(|fault| remaining.contains(fault));
+        self.pending_repairs
+            .retain(|repair| remaining.contains(repair));
     }
 
     /// Returns the term and role of server `id` after the event.
@@ -153,7 +160,7 @@ pub(super) fn key_events(
     let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
     let mut cursor = run.cursor_at(from);
     let mut chosen: Vec<(Relevance, KeyEvent)> = Vec::new();
-    let mut faults_before = faults(&run.world_at(from));
+    let mut needed_before = needed_repairs(&run.world_at(from));
 
     while cursor.moment() <= failure
         && let Some(world) = cursor.step(run)
@@ -161,24 +168,24 @@ pub(super) fn key_events(
         let Some(event) = world.last_event() else {
             break;
         };
-        let faults_after = faults(world);
+        let needed_after = needed_repairs(world);
 
         let relevance = if event.number == decisive_event || event.number == failure {
             Relevance::Required
         } else {
             let starts_cut =
-                faults_after.contains(&Repair::Heal) && !faults_before.contains(&Repair::Heal);
+                needed_after.contains(&Repair::Heal) && !needed_before.contains(&Repair::Heal);
             let previous = chosen.last().map(|(_, key_event)| &key_event.event);
             focus.relevance_in_context(event, previous, starts_cut)
         };
 
         for (_, key_event) in &mut chosen {
-            key_event.note_repairs(event, &faults_after);
+            key_event.note_repairs(event, &needed_after);
         }
         if relevance != Relevance::Irrelevant {
-            chosen.push((relevance, KeyEvent::new(event, world, &faults_before)));
+            chosen.push((relevance, KeyEvent::new(event, world, &needed_before)));
         }
-        faults_before = faults_after;
+        needed_before = needed_after;
 
         let limit = if event.is_external {
             MAX_EXTERNAL_STEPS
@@ -345,7 +352,6 @@ impl ViolationFocus {
         relevance
     }
 
-    /// Returns the highest relevance among the notes, the effects and the action of `event`.
     fn relevance(&self, event: &Event) -> Relevance {
         let notes = event
             .notes
@@ -421,7 +427,7 @@ fn action_relevance(action: &Action) -> Relevance {
 }
 
 fn external_action_relevance(action: &Action) -> Relevance {
-    // A shrunk scenario contains only the actions that the failure needs.
+    // The scenario of a recorded failure is usually shrunk to the actions that the failure needs.
     match action {
         Action::Abandon(_) => Relevance::Irrelevant,
         _ if action.is_request() => Relevance::High,

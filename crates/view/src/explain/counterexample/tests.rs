@@ -24,7 +24,9 @@ fn every_rule_example_has_a_counterexample() {
         assert_eq!(counterexample.further_assumptions().next(), None, "{name}");
 
         let count = counterexample.steps.len();
-        assert!((2..=7).contains(&count), "{name}: {count} steps");
+        // The failure gets an extra step if its event is also the decisive one.
+        let max_steps = MAX_STEPS_WITH_CULPRIT + 1;
+        assert!((2..=max_steps).contains(&count), "{name}: {count} steps");
         assert!(
             counterexample.steps.is_sorted_by_key(|step| step.event),
             "{name}"
@@ -80,7 +82,7 @@ fn decisive_step_is_the_last_chance_to_enable_the_rule() {
             run.seek(enable_at);
             let now = run.world().now();
             run.act(now, Action::Switch(Setting::Rule(rule, true)));
-            run.seek_time(Time(failure.time.0 + 500_000));
+            run.seek_time(Time(failure.time.0 + decisive::GRACE_PERIOD_US));
             run.world()
                 .violations()
                 .iter()
@@ -99,6 +101,7 @@ fn decisive_step_is_the_last_chance_to_enable_the_rule() {
         );
         tried += 1;
     }
+    // The loop skips the rules that only stall the cluster, which must remain the exception.
     assert!(tried >= 50, "{tried} rules");
 }
 
@@ -170,7 +173,8 @@ fn marks_describe_the_state_that_is_shown() {
     let marks = counterexample
         .highlights_at(counterexample.failed_at() + 1)
         .unwrap();
-    assert_eq!((marks.servers.len(), marks.arrows.len()), (3, 2));
+    assert_eq!(marks.servers.len(), 3, "two leaders and the double voter");
+    assert_eq!(marks.arrows.len(), 2, "two votes");
 }
 
 /// A reader who follows the steps must never believe that a running server is down.
@@ -410,13 +414,15 @@ fn a_disagreement_names_both_servers_and_what_each_applied() {
                 }
             }
         }
+        let applied = |claim: &str| claim["S1".len()..].to_owned();
         let when = |claim: &str| facts.iter().position(|fact| fact == claim).expect(claim);
         assert!(
-            when(first) < when(second) && first[2..] != second[2..],
+            when(first) < when(second) && applied(first) != applied(second),
             "{claim}"
         );
         tried += 1;
     }
+    // Guard against a change that makes the loop skip the examples.
     assert!(tried >= 13, "{tried} rules");
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
 }
 
 /// Describes the sorted links `cut` as a partition, if they separate the members into fully
-/// connected groups.
+/// connected groups. A cut between the only two members does not count.
 fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     let mut groups: Vec<Vec<ServerId>> = Vec::new();
     for &id in members {
@@ -69,6 +69,7 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
         return None;
     }
 
+    // If at most one group has several members, it reads better to name the isolated servers.
     groups.sort_unstable_by_key(|group| (group.len(), group[0]));
     let singles = groups.iter().take_while(|group| group.len() == 1).count();
     Some(if singles + 1 >= groups.len() {

@@ -16,6 +16,9 @@ use crate::{i18n, t};
 /// Number of election timeouts after which an outage is longer than a normal failover.
 const LONG_OUTAGE_TIMEOUTS: u64 = 2;
 
+/// Maximum number of claims in a status's reason. A phone has no room for more.
+const MAX_REASON_CLAIMS: usize = 2;
+
 /// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterStatus {
@@ -71,7 +74,6 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     }
 }
 
-/// Returns at most two sentences, because a phone has no room for more.
 fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -> String {
     if let Some(arithmetic) = arithmetic
         && (faults.is_empty() || is_obstacle(arithmetic))
@@ -79,12 +81,14 @@ fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -
         return arithmetic.text();
     }
 
-    if faults.len() <= 2 {
+    if faults.len() <= MAX_REASON_CLAIMS {
         let mut rivals = cluster.other_leaders();
         rivals.retain(|claim| matches!(claim, Claim::OtherLeader(..)));
-        return i18n::join(faults.iter().chain(&rivals).take(2).map(Claim::text), " ");
+        let claims = faults.iter().chain(&rivals).take(MAX_REASON_CLAIMS);
+        return i18n::join(claims.map(Claim::text), " ");
     }
 
+    // Name one fault, preferably the leader's, and count the others.
     let strikes_leader = |fault: &&Claim| match (fault, cluster.leader) {
         (Claim::Servers(_, servers), Some(leader)) => servers.contains(&leader.id()),
         _ => false,
@@ -105,7 +109,8 @@ fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -
 /// transfer blocks writes.
 pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Claim> {
     let cluster = Cluster::new(world, faults);
-    // Such a leader is about to be deposed, and no fault would account for its missing quorum.
+    // A leader that can reach a voter in a later term is about to be deposed. It may lack a quorum
+    // although there is no fault to blame.
     if cluster.leader_reaches_later_term() {
         return Vec::new();
     }
@@ -129,7 +134,6 @@ fn is_obstacle(claim: &Claim) -> bool {
     }
 }
 
-/// The state from which the claims are derived.
 struct Cluster<'a> {
     world: &'a ScenarioWorld,
     faults: &'a [ActiveFault],

@@ -20,6 +20,7 @@ const MAX_CACHED_CAPTIONS: usize = 400;
 /// Cache of the captions of recently displayed events, by event number.
 #[derive(Clone, Debug, Default)]
 pub struct CaptionCache {
+    /// Identifies the history that the captions describe. See [`events`].
     generation: u64,
     by_event: BTreeMap<u64, String>,
 }
@@ -33,7 +34,7 @@ pub struct EventRow {
     pub number: u64,
     /// The formatted virtual time.
     pub time: String,
-    /// The name of the server or client on which the event happened.
+    /// The name of the server or client on which the event happened. Empty if there is none.
     pub lane: String,
     /// The event's caption.
     pub text: String,
@@ -43,6 +44,17 @@ pub struct EventRow {
     pub is_current: bool,
     /// The selection to make when the user jumps to this event.
     pub selection: Selection,
+}
+
+/// The part of the event list that is scrolled into view.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct ListWindow {
+    /// Index of the first visible row, or `None` to center the list on the playhead.
+    pub first: Option<u64>,
+    /// Number of rows in view, including a last row that may be only partly visible.
+    pub count: u64,
+    /// Height of a row, in pixels.
+    pub row_px: f64,
 }
 
 /// The visible part of the event list.
@@ -87,14 +99,14 @@ impl CaptionCache {
     }
 }
 
-/// Returns up to `count` rows starting at row `first`, or around the playhead if `first` is `None`.
+/// Returns the rows in `window`. The list is empty if the run has no event index.
 ///
 /// `matches` holds the event numbers to list, or `None` to list every event. `generation` must
 /// change whenever the run's events change, to invalidate `captions`.
 pub fn events(
     run: &Run,
     matches: Option<&[u32]>,
-    (first, count, row_px): (Option<u64>, u64, f64),
+    window: ListWindow,
     captions: &mut CaptionCache,
     generation: u64,
 ) -> EventsView {
@@ -111,17 +123,18 @@ pub fn events(
 
     let list = VirtualList {
         total,
-        visible: count,
-        row_px,
+        visible: window.count,
+        row_px: window.row_px,
     };
-    let first = first
+    let first = window
+        .first
         .unwrap_or_else(|| list.center_on(current.unwrap_or(0)))
         .min(list.max_first_row());
-    let row_range = first..(first + count).min(total);
+    let row_range = first..(first + window.count).min(total);
 
     let number_of = |row: u64| match matches {
         None => row,
-        Some(all) => all.get(row as usize).map_or(0, |&number| number.into()),
+        Some(all) => u64::from(all[row as usize]),
     };
     let numbers: Vec<u64> = row_range.clone().map(number_of).collect();
     captions.fill(run, generation, &numbers);
@@ -158,7 +171,13 @@ mod tests {
     use super::*;
     use crate::run_of;
 
-    const WINDOW: (Option<u64>, u64, f64) = (None, 12, 28.0);
+    fn window(first: Option<u64>, count: u64) -> ListWindow {
+        ListWindow {
+            first,
+            count,
+            row_px: 28.0,
+        }
+    }
 
     #[test]
     fn list_follows_the_playhead_and_matches_event_captions() {
@@ -166,7 +185,7 @@ mod tests {
         let mut captions = CaptionCache::default();
         for moment in [0, 1, 2_500, 2_501, run.frontier()] {
             run.seek(moment);
-            let view = events(&run, None, WINDOW, &mut captions, 0);
+            let view = events(&run, None, window(None, 12), &mut captions, 0);
             assert_eq!(view.total, run.frontier());
             // At the end of the list, one row fewer may be shown so that the last is fully visible.
             assert!((11..=12).contains(&view.rows.len()));
@@ -198,7 +217,7 @@ mod tests {
             events(
                 run,
                 Some(search.matches()),
-                (Some(3), 5, 28.0),
+                window(Some(3), 5),
                 captions,
                 generation,
             )
@@ -231,11 +250,14 @@ mod tests {
         assert!(run.frontier() >= 100_000);
         let mut captions = CaptionCache::default();
         for first in [0, 40_000, 99_000] {
-            let view = events(&run, None, (Some(first), 20, 28.0), &mut captions, 0);
+            let view = events(&run, None, window(Some(first), 20), &mut captions, 0);
             assert_eq!(view.rows.len(), 20);
             assert_eq!(view.rows[0].number, first);
             assert!(view.rows.iter().all(|row| !row.text.is_empty()));
         }
-        assert!(captions.by_event.len() <= 60);
+        assert!(
+            captions.by_event.len() <= 3 * 20,
+            "only the visible rows have captions"
+        );
     }
 }

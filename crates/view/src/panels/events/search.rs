@@ -17,6 +17,7 @@ pub struct EventSearch {
     filter: EventFilter,
     /// The filter's text, trimmed and in lower case.
     needle: String,
+    /// The replay that yields captions, created on first use. It is never past `next_event`.
     cursor: Option<RunCursor>,
     /// Index of the next event to check.
     next_event: u64,

@@ -38,7 +38,6 @@ const LABEL_PADDING: f64 = 14.0;
 const LANE_LABEL_BASELINE: f64 = 13.0;
 const BAR_LABEL_BASELINE: f64 = 4.0;
 
-/// Minimum width of a bar, in pixels.
 const MIN_BAR_WIDTH: f64 = 2.0;
 /// Distance beyond the diagram's edges at which bars are cut off, in pixels.
 const OVERHANG: f64 = 20.0;
@@ -104,13 +103,12 @@ struct Lane {
     height: f64,
 }
 
-/// A line of a lane, while the bars are laid out.
+/// A row of bars in a lane. A client's concurrent operations go on separate lines.
 #[derive(Clone, Copy)]
 struct Line {
-    /// The time until which an operation occupies the line.
     busy_until_us: u64,
-    /// The pixel column in which the line's last bar ends, or -1 if it has none.
-    last_column: i64,
+    /// The pixel column in which the line's last bar ends.
+    last_column: Option<i64>,
 }
 
 /// The log index of a command that took effect, and the time at which it did.
@@ -120,15 +118,16 @@ struct Applied {
     time_us: u64,
 }
 
-/// Occupies the first of `lines` that is free at `from_us`, adding one if necessary, and returns
-/// its index. An operation without an end occupies its line permanently.
+/// Occupies the first of `lines` that is free at `from_us`, and returns its index. If none is
+/// free, adds a line, or shares the last once there are [`MAX_LINES`]. An operation without an end
+/// lasts indefinitely.
 fn occupy_line(lines: &mut Vec<Line>, from_us: u64, to_us: Option<u64>) -> usize {
     let free = lines.iter().position(|line| line.busy_until_us <= from_us);
     let index = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
     if index == lines.len() {
         lines.push(Line {
             busy_until_us: 0,
-            last_column: -1,
+            last_column: None,
         });
     }
 
@@ -218,10 +217,11 @@ impl HistoryDiagram {
             let line = occupy_line(lines, invoked_us, ended_us);
             let column = (ended_us.unwrap_or(to_us) as f64 / us_per_px) as i64;
             let is_violating = violating.contains(&record.number);
-            if column <= lines[line].last_column && !is_violating {
+            let is_covered = lines[line].last_column.is_some_and(|last| column <= last);
+            if is_covered && !is_violating {
                 continue;
             }
-            lines[line].last_column = column;
+            lines[line].last_column = Some(column);
 
             diagram.lines[client] = diagram.lines[client].max(line + 1);
             diagram.bars.push(OperationBar {
@@ -261,7 +261,6 @@ impl HistoryDiagram {
         AXIS_HEIGHT + lanes_height
     }
 
-    /// Returns the lanes from top to bottom.
     fn lanes(&self) -> impl Iterator<Item = Lane> + '_ {
         let mut bottom = AXIS_HEIGHT;
         self.lines.iter().zip(0_u32..).map(move |(lines, client)| {
@@ -277,6 +276,7 @@ impl HistoryDiagram {
 
     /// Returns the y coordinate of the middle of a bar.
     fn y_of(&self, bar: &OperationBar) -> f64 {
+        // The search cannot fail: `new` skips the operations of clients that have no lane.
         let Some(lane) = self.lanes().find(|lane| lane.client == bar.client) else {
             return 0.0;
         };
@@ -389,7 +389,6 @@ impl HistoryDiagram {
     }
 }
 
-/// Draws a lane's top edge and name, and its background if its client is selected.
 fn draw_lane(list: &mut DisplayList, lane: &Lane, selection: Selection) {
     let Lane {
         client,
@@ -440,7 +439,6 @@ fn outline_style(bar: &OperationBar, is_highlighted: bool) -> ShapeStyle {
     }
 }
 
-/// Draws a tick with a dot at `x`, across the bar whose top edge is at `top`.
 fn draw_linearization_point(list: &mut DisplayList, x: f64, top: f64) {
     let tick = ShapeStyle::stroke(Layer::Dividers, Paint::Muted).width_px(1.6);
     let bottom = top + BAR_HEIGHT;
@@ -521,7 +519,6 @@ pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     ))
 }
 
-/// Describes how an operation ended, or that it has not.
 fn describe_end(record: &OperationRecord) -> String {
     match &record.status {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
@@ -549,7 +546,6 @@ fn describe_end(record: &OperationRecord) -> String {
     }
 }
 
-/// Returns the height of a lane with `lines` lines, in pixels.
 fn lane_height(lines: usize) -> f64 {
     LANE_HEADER_HEIGHT + lines as f64 * LINE_HEIGHT + LANE_PADDING
 }

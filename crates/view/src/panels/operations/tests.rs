@@ -8,11 +8,13 @@ use crate::run_of;
 
 const TEXT: &str = "servers 3\nclient pause 10ms reads 40% cas 20% keys 2\nclient every 12ms outstanding 4\n\
                     client pause 30ms timeout 60ms retry off abandon 50%\nat 1s crash leader\nuntil 3s\n";
+/// A width at which the bars are too far apart for any to be omitted.
+const HUGE_WIDTH: f64 = 1e7;
 
 #[test]
 fn bars_match_the_history_and_contain_their_linearization_points() {
     let run = run_of(TEXT, 3_000_000);
-    let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 1e7);
+    let diagram = HistoryDiagram::new(&run, 0, 3_000_000, HUGE_WIDTH);
     let history = run.world().history();
     assert_eq!(diagram.bars.len() as u64, history.len());
 
@@ -46,7 +48,7 @@ fn bars_match_the_history_and_contain_their_linearization_points() {
 fn linearization_order_reproduces_every_read() {
     let text = "servers 3\nclient pause 5ms keys 1 reads 50%\nclient pause 7ms keys 1 reads 50%\nat 800ms crash leader\n";
     let run = run_of(text, 2_000_000);
-    let diagram = HistoryDiagram::new(&run, 0, 2_000_000, 1e7);
+    let diagram = HistoryDiagram::new(&run, 0, 2_000_000, HUGE_WIDTH);
     let history = run.world().history();
 
     let mut order: Vec<_> = diagram
@@ -93,7 +95,7 @@ fn linearization_order_reproduces_every_read() {
 #[test]
 fn concurrent_operations_get_separate_lines() {
     let run = run_of(TEXT, 3_000_000);
-    let diagram = HistoryDiagram::new(&run, 900_000, 1_400_000, 1e7);
+    let diagram = HistoryDiagram::new(&run, 900_000, 1_400_000, HUGE_WIDTH);
     for (index, one) in diagram.bars.iter().enumerate() {
         for other in &diagram.bars[index + 1..] {
             let same = one.client == other.client && one.line == other.line;
@@ -104,6 +106,8 @@ fn concurrent_operations_get_separate_lines() {
             );
         }
     }
+
+    // Client 0 is the user's. Client 1 sends one request at a time, and client 2 up to four.
     assert!(
         diagram.lines[2] > 1 && diagram.lines[1] == 1,
         "{:?}",

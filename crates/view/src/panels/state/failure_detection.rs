@@ -16,11 +16,29 @@ struct Suspicion {
     detection_delay_us: Option<u64>,
 }
 
-/// Returns all suspicions up to the playhead, and for each server whether it is still campaigning.
-fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
+/// The suspicions up to the playhead.
+struct Suspicions {
+    /// In chronological order.
+    all: Vec<Suspicion>,
+    /// For each server, whether it is a candidate or pre-candidate at the playhead.
+    campaigning: Vec<bool>,
+}
+
+/// The server that was most recently seen leading.
+#[derive(Clone, Copy)]
+struct LastLeader {
+    id: ServerId,
+    /// The time at which it crashed, paused or stepped down, if it has.
+    failed_at: Option<Time>,
+}
+
+fn suspicions(run: &Run) -> Suspicions {
     let hosts = run.world().hosts().len();
     let Some(index) = run.event_index() else {
-        return (Vec::new(), vec![false; hosts]);
+        return Suspicions {
+            all: Vec::new(),
+            campaigning: vec![false; hosts],
+        };
     };
 
     // The first record for each server holds its initial role and belongs to no event.
@@ -32,8 +50,7 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
 
     let mut all = Vec::new();
     let mut roles: Vec<Option<Role>> = vec![None; hosts];
-    let mut last_leader = None;
-    let mut failed_at = None;
+    let mut last_leader: Option<LastLeader> = None;
     for (_, change) in past {
         let Some(role) = roles.get_mut(change.server.0 as usize - 1) else {
             continue;
@@ -41,12 +58,16 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
         let was_follower = *role == Some(Role::Follower);
         *role = change.role;
 
-        // A leader counts as failed once it crashes, pauses or steps down.
         if change.role == Some(Role::Leader) && !change.paused {
-            last_leader = Some(change.server);
-            failed_at = None;
-        } else if last_leader == Some(change.server) && failed_at.is_none() {
-            failed_at = Some(change.time);
+            last_leader = Some(LastLeader {
+                id: change.server,
+                failed_at: None,
+            });
+        } else if let Some(leader) = &mut last_leader
+            && leader.id == change.server
+            && leader.failed_at.is_none()
+        {
+            leader.failed_at = Some(change.time);
         }
 
         // An election started by an action or a leadership transfer is not a suspicion.
@@ -55,19 +76,19 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
         let starts_election = was_follower && is_campaigning(change.role) && timed_out;
         if starts_election
             && let Some(leader) = last_leader
-            && leader != change.server
+            && leader.id != change.server
         {
             all.push(Suspicion {
                 by: change.server,
-                leader,
+                leader: leader.id,
                 since: change.time,
-                detection_delay_us: failed_at.map(|since| change.time.0 - since.0),
+                detection_delay_us: leader.failed_at.map(|at| change.time.0 - at.0),
             });
         }
     }
 
     let campaigning = roles.iter().map(|role| is_campaigning(*role)).collect();
-    (all, campaigning)
+    Suspicions { all, campaigning }
 }
 
 fn is_campaigning(role: Option<Role>) -> bool {
@@ -77,7 +98,7 @@ fn is_campaigning(role: Option<Role>) -> bool {
 /// Returns columns for each server's current suspicion, false alarms and latest detection time.
 /// Returns no columns until some server has suspected a leader.
 pub(super) fn columns(run: &Run) -> Vec<StateColumn> {
-    let (all, campaigning) = suspicions(run);
+    let Suspicions { all, campaigning } = suspicions(run);
     if all.is_empty() {
         return Vec::new();
     }
@@ -136,15 +157,16 @@ mod tests {
         );
 
         let crash = "servers 3\nat 1s crash leader\n";
-        let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
+        let Suspicions { all, campaigning } = suspicions(&run_of(crash, 3_000_000));
         assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
+        // The delay is an election timeout, less the time from the last heartbeat to the crash.
         let delay = all[0].detection_delay_us.unwrap();
         assert!((90_000..310_000).contains(&delay), "{all:?}");
 
         // An isolated follower keeps suspecting a healthy leader.
         let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
         let run = run_of(cut, 1_900_000);
-        let (all, campaigning) = suspicions(&run);
+        let Suspicions { all, campaigning } = suspicions(&run);
         assert!(
             all.iter()
                 .all(|suspicion| suspicion.by == ServerId(2)

@@ -7,8 +7,9 @@ use super::StateColumn;
 use crate::selection::Selection;
 use crate::t;
 
-/// Returns the columns, and a sentence that names the leader which the last two come from: the
-/// selected one, or else the one with the highest term.
+/// Returns a column for each index, and a sentence that names the leader whose `matchIndex` and
+/// `nextIndex` are shown. That is the selected server if it leads, or else the leader with the
+/// highest term.
 pub(super) fn indexes(world: &ScenarioWorld, selection: Selection) -> (Vec<StateColumn>, String) {
     let leader_id = match selection {
         Selection::Server(id) if world.host(id).is_some_and(Host::is_leader) => Some(id),
@@ -71,26 +72,80 @@ mod tests {
     use raftworks_sim::ServerId;
 
     use super::*;
-    use crate::{i18n, run_of};
+    use crate::run_of;
+
+    /// S1 leads, and commits its no-op entry and two writes at indexes 1 to 3.
+    const WRITES: &str =
+        "servers 3\nat 1ms timeout 1\nat 100ms write x=8 to 1\nat 200ms write y=1\n";
+    /// S2 wins term 2 and commits a no-op entry at index 4, while S1 still leads term 1.
+    const TWO_LEADERS: &str = "at 400ms partition 1 | rest\nat 410ms campaign 2";
+
+    /// Plays `WRITES` and then `script`. Returns the note, and each column as its name followed by
+    /// its values on S1, S2 and S3, with `-` for an empty cell.
+    fn panel(script: &str, selected: ServerId) -> (Vec<String>, String) {
+        let run = run_of(&format!("{WRITES}{script}"), 540_000);
+        let (columns, note) = indexes(run.world(), Selection::Server(selected));
+        (columns.iter().map(column_text).collect(), note)
+    }
+
+    fn column_text(column: &StateColumn) -> String {
+        let values: Vec<&str> = column
+            .cells
+            .iter()
+            .map(|cell| cell.value.as_deref().unwrap_or("-"))
+            .collect();
+        format!("{}: {}", column.name, values.join(" "))
+    }
 
     #[test]
-    fn progress_is_that_of_the_selected_or_the_newest_leader() {
-        let writes = "servers 3\nat 1ms timeout 1\nat 100ms write x=8 to 1\nat 200ms write y=1\n";
-        let two_leaders = "at 400ms partition 1 | rest\nat 410ms campaign 2";
-        for (lines, selected, expected, expected_note) in [
-            ("", 3, "333 333 -33 -44", "the leader, S1"),
-            ("at 530ms crash 1", 3, "-33 -33 --- ---", "no leader"),
-            (two_leaders, 3, "344 344 0-4 4-5", "S2 (term 2). Select S1"),
-            (two_leaders, 1, "344 344 -33 -44", "S1 (term 1). Select S2"),
-        ] {
-            let run = run_of(&format!("{writes}{lines}"), 540_000);
-            let (columns, note) = indexes(run.world(), Selection::Server(ServerId(selected)));
-            let columns = columns.iter().map(|column| {
-                let cells = column.cells.iter();
-                i18n::join(cells.map(|cell| cell.value.as_deref().unwrap_or("-")), "")
-            });
-            assert_eq!(i18n::join(columns, " "), expected);
-            assert!(note.contains(expected_note), "{note}");
-        }
+    fn leader_tracks_the_progress_of_its_followers() {
+        let (columns, note) = panel("", ServerId(3));
+        let expected = [
+            "commitIndex: 3 3 3",
+            "lastApplied: 3 3 3",
+            "matchIndex: - 3 3",
+            "nextIndex: - 4 4",
+        ];
+        assert_eq!(columns, expected);
+        assert!(note.contains("the leader, S1"), "{note}");
+    }
+
+    #[test]
+    fn crash_of_the_leader_loses_its_volatile_state() {
+        let (columns, note) = panel("at 530ms crash 1", ServerId(3));
+        let expected = [
+            "commitIndex: - 3 3",
+            "lastApplied: - 3 3",
+            "matchIndex: - - -",
+            "nextIndex: - - -",
+        ];
+        assert_eq!(columns, expected);
+        assert!(note.contains("no leader"), "{note}");
+    }
+
+    #[test]
+    fn newest_leader_is_shown_if_a_follower_is_selected() {
+        let (columns, note) = panel(TWO_LEADERS, ServerId(3));
+        let expected = [
+            "commitIndex: 3 4 4",
+            "lastApplied: 3 4 4",
+            "matchIndex: 0 - 4",
+            "nextIndex: 4 - 5",
+        ];
+        assert_eq!(columns, expected);
+        assert!(note.contains("S2 (term 2). Select S1"), "{note}");
+    }
+
+    #[test]
+    fn stale_leader_is_shown_if_it_is_selected() {
+        let (columns, note) = panel(TWO_LEADERS, ServerId(1));
+        let expected = [
+            "commitIndex: 3 4 4",
+            "lastApplied: 3 4 4",
+            "matchIndex: - 3 3",
+            "nextIndex: - 4 4",
+        ];
+        assert_eq!(columns, expected);
+        assert!(note.contains("S1 (term 1). Select S2"), "{note}");
     }
 }

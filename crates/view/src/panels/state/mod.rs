@@ -80,6 +80,8 @@ pub struct StateView {
 pub fn state(run: &Run, selection: Selection) -> StateView {
     let world = run.world();
     let hosts = world.hosts();
+
+    // Values are compared with those of the server that has applied the most entries.
     let reference = hosts
         .iter()
         .filter(|host| host.is_up())
@@ -106,7 +108,6 @@ pub fn state(run: &Run, selection: Selection) -> StateView {
     }
 }
 
-/// Returns the keys that any of `hosts` stores, in the order of their columns.
 fn key_names(hosts: &[Host]) -> Vec<&str> {
     let mut unique: BTreeSet<&str> = BTreeSet::new();
     for host in hosts {

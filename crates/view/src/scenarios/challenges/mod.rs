@@ -28,7 +28,7 @@ pub const LIST: [ScenarioFile; 6] = [
     challenge("challenge-fewest-cuts", "6-fewest-cuts"),
 ];
 
-/// The chapter that explains each challenge.
+/// The number of the chapter that explains each challenge, in the order of [`LIST`].
 const CHAPTERS: [usize; 6] = [2, 8, 5, 10, 7, 6];
 
 /// Returns the position in [`LIST`] of the challenge with this key.
@@ -51,13 +51,13 @@ pub fn of_chapter(chapter: usize) -> Option<&'static ScenarioFile> {
 pub struct ChallengeView {
     /// The task, or the result once the challenge is solved.
     pub headline: String,
-    /// The text of each goal, and whether it has been met.
-    pub goals: Vec<(String, bool)>,
+    /// The goals, in the order in which they must be met.
+    pub goals: Vec<GoalView>,
     /// The description before the first move, then the latest change, and finally the explanation.
     pub status: String,
     /// The number of moves so far, in words.
     pub moves: String,
-    /// The par, in words, or empty if there is none.
+    /// The par (the number of moves to match), in words, or empty if there is none.
     pub par: String,
     /// The hint, which may be empty.
     pub hint: String,
@@ -67,12 +67,21 @@ pub struct ChallengeView {
     pub outcome: Outcome,
 }
 
+/// A line in the checklist of a challenge.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct GoalView {
+    /// The instruction for the user.
+    pub text: String,
+    /// Whether the goal has been met by the playhead.
+    pub is_met: bool,
+}
+
 /// The state of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outcome {
     /// The user is playing.
     Open,
-    /// There was a near miss at this moment.
+    /// There was a near miss after this many events. The user can still win.
     Missed(u64),
     /// The goals have been out of reach since this moment.
     Lost(u64),
@@ -93,8 +102,8 @@ impl Outcome {
             _ if progress.is_demonstration && is_complete => Outcome::Watched,
             _ if progress.is_demonstration => Outcome::Watching,
             _ if is_complete => Outcome::Solved,
-            (Some((_, moment)), _) => Outcome::Lost(moment),
-            (None, Some((_, moment))) => Outcome::Missed(moment),
+            (Some(loss), _) => Outcome::Lost(loss.moment),
+            (None, Some(miss)) => Outcome::Missed(miss.moment),
             (None, None) => Outcome::Open,
         })
     }
@@ -110,7 +119,10 @@ pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
         .goals
         .iter()
         .enumerate()
-        .map(|(index, goal)| (goal.text.clone(), index < progress.goals_met))
+        .map(|(index, goal)| GoalView {
+            text: goal.text.clone(),
+            is_met: index < progress.goals_met,
+        })
         .collect();
     Some(ChallengeView {
         headline: headline(run.scenario(), outcome, progress.moves),
@@ -136,7 +148,9 @@ fn headline(scenario: &Scenario, outcome: Outcome, count: u32) -> String {
             Some(par) => t!("challenge-solved-above-par", count, par),
             None => t!("challenge-solved", count),
         },
-        _ => scenario.title.clone(),
+        Outcome::Open | Outcome::Missed(_) | Outcome::Lost(_) | Outcome::Watching => {
+            scenario.title.clone()
+        }
     }
 }
 
@@ -144,7 +158,9 @@ fn status_text(run: &Run, progress: &ChallengeProgress, outcome: Outcome) -> Str
     let scenario = run.scenario();
     match outcome {
         Outcome::Solved | Outcome::Watched => scenario.challenge.explanation.clone(),
+        // The script is still setting up the challenge.
         _ if run.world().has_script() => String::new(),
+        // The user has acted too early, or has made a move that is not permitted.
         _ if progress.is_void => t!("challenge-void").to_owned(),
         Outcome::Watching if progress.moves == 0 => t!("challenge-watching").to_owned(),
         Outcome::Missed(_) | Outcome::Lost(_) if progress.moves == 0 => String::new(),
@@ -152,11 +168,10 @@ fn status_text(run: &Run, progress: &ChallengeProgress, outcome: Outcome) -> Str
     }
 }
 
-/// Returns the reason why the attempt has failed or is stuck at `now`, if it has.
 fn setback(run: &Run, progress: &ChallengeProgress, outcome: Outcome, now: Time) -> Option<String> {
     match outcome {
         Outcome::Lost(_) | Outcome::Missed(_) => {
-            let (position, _) = progress.loss.or(progress.miss)?;
+            let position = progress.loss.or(progress.miss)?.position;
             Some(run.scenario().challenge.setbacks[position].text.clone())
         }
         _ if run.world().has_script() => solution::check_prepared(run).err(),

@@ -30,7 +30,8 @@ fn start(run: &Run) -> Result<Run, String> {
     Ok(run)
 }
 
-/// Names the step that has not run, although `run` has been simulated up to the challenge's start.
+/// Checks that the script, which sets up the challenge, has finished. The error names the first step
+/// that has not run. `run` must have been simulated up to the challenge's start.
 pub(super) fn check_prepared(run: &Run) -> Result<(), String> {
     match run.latest().upcoming_steps().first() {
         Some(next) => Err(t!(
@@ -79,7 +80,7 @@ pub fn demonstration(run: &Run) -> Result<Run, String> {
     Ok(run)
 }
 
-/// Performs a move of the solution. It cuts or restores a link in both directions.
+/// A solution names one direction of a link, but its move cuts or restores both.
 fn make_move(run: &mut Run, now: Time, mut action: Action) {
     run.act(now, action.clone());
     if let Action::Cut { from, to, .. } | Action::Restore { from, to } = &mut action {
@@ -88,13 +89,14 @@ fn make_move(run: &mut Run, now: Time, mut action: Action) {
     }
 }
 
-/// Names the loss, or else the first goal that has not been met.
+/// Fails with the setback that lost the challenge, or else with the first goal that is not met.
 fn check_won(world: &ScenarioWorld) -> Result<(), String> {
     let challenge = &world.scenario().challenge;
+    // `start` has already rejected a scenario that is not a challenge.
     let progress = world.challenge_progress().cloned().unwrap_or_default();
 
-    if let Some((position, _)) = progress.loss {
-        let text = &challenge.setbacks[position].text;
+    if let Some(loss) = progress.loss {
+        let text = &challenge.setbacks[loss.position].text;
         return Err(t!("challenge-solution-lost", text));
     }
     if let Some(goal) = challenge.goals.get(progress.goals_met) {

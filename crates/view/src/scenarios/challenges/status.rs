@@ -36,6 +36,7 @@ pub(super) fn latest_change(run: &Run) -> Option<String> {
         summary.is_some_and(|summary| summary.flags.intersects(notable))
     })?;
 
+    // Replication after that event is more recent news.
     if shows_logs && let Some(sentence) = latest_replication(run, number + 1) {
         return Some(sentence);
     }
@@ -109,31 +110,43 @@ fn failed_election(world: &ScenarioWorld) -> Option<String> {
     }
 
     let network = QuorumAnalysis::new(world);
-    let mut absent = Vec::new();
-    let mut ahead = Vec::new();
-    let mut taken = Vec::new();
+    let mut unreachable = Vec::new();
+    let mut more_up_to_date = Vec::new();
+    let mut voted_for_other = Vec::new();
     for voter in world.hosts().iter().filter(|host| host.id() != server) {
         let id = voter.id();
         let node = voter.node();
         let has_other_vote = node.voted_for().is_some_and(|choice| choice != server);
         if !voter.is_up() || !network.can_reach(server, id) || !network.can_reach(id, server) {
-            absent.push(id);
+            unreachable.push(id);
         } else if node.log().last() > own.log().last() {
-            ahead.push(id);
+            more_up_to_date.push(id);
         } else if node.term() == own.term() && has_other_vote {
-            taken.push(id);
+            voted_for_other.push(id);
         }
     }
 
     let mut sentence = t!("challenge-short-of-votes", server);
-    if !absent.is_empty() {
-        sentence = t!("challenge-voters-absent", sentence, servers = names(absent));
+    if !unreachable.is_empty() {
+        sentence = t!(
+            "challenge-voters-absent",
+            sentence,
+            servers = names(unreachable)
+        );
     }
-    if !ahead.is_empty() {
-        sentence = t!("challenge-voters-ahead", sentence, servers = names(ahead));
+    if !more_up_to_date.is_empty() {
+        sentence = t!(
+            "challenge-voters-ahead",
+            sentence,
+            servers = names(more_up_to_date)
+        );
     }
-    if !taken.is_empty() {
-        sentence = t!("challenge-voters-taken", sentence, servers = names(taken));
+    if !voted_for_other.is_empty() {
+        sentence = t!(
+            "challenge-voters-taken",
+            sentence,
+            servers = names(voted_for_other)
+        );
     }
     Some(sentence)
 }

@@ -12,7 +12,9 @@ use super::WAVES;
 pub(super) struct Elections {
     /// Number of marks before the playhead.
     marks: usize,
+    /// Number of elections since a leader was last elected, including one that is still open.
     count: u32,
+    /// The highest term in which an election has started or been won.
     latest: Term,
     /// The latest term that has a color.
     latest_colored: Term,
@@ -52,6 +54,7 @@ impl Elections {
         self.latest_colored < term && term <= self.latest
     }
 
+    /// Returns the number of elections in a row without a winner, or 0 until [`WAVES`] have begun.
     pub(super) fn failed(&self) -> u32 {
         if self.count < WAVES {
             return 0;

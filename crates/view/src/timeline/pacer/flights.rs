@@ -1,4 +1,6 @@
 //! The messages on screen, the time that they claim (rules 1 and 4), and which have words (rule 9).
+//!
+//! A message with *words* is drawn with a text, such as "vote?". Any other is drawn as a *dot*.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
@@ -61,9 +63,10 @@ struct Flight {
     words: MessageWords,
     has_words: bool,
     is_important: bool,
+    /// The screen time at which it appeared.
     since_ms: f64,
-    /// The earliest screen time for its delivery. Its claim ensures that, unless it has no latency or
-    /// the script delivers it early.
+    /// The earliest screen time for its delivery. Rule 1 normally makes the flight last that long.
+    /// If it has no latency, or the script delivers it early, the clock has to hold instead.
     read_ms: f64,
 }
 
@@ -85,7 +88,7 @@ impl Flights {
         self.moving(now).next().is_none()
     }
 
-    /// Shows a message from `now` on.
+    /// Shows a message from `now` on, unless it is a dot for which its link has no room.
     pub(super) fn launch(
         &mut self,
         message: &InFlightMessage,
@@ -104,14 +107,17 @@ impl Flights {
         };
         if is_important && self.has_room_for(&flight, now.virtual_us - latency_us) {
             flight.give_words(now);
+        } else {
+            let has_room = self.make_room_for_dot(message.id, now);
+            if !has_room {
+                return;
+            }
         }
-        if flight.has_words || self.make_room_for_dot(message.id, now) {
-            self.flying.push(flight);
-        }
+        self.flying.push(flight);
     }
 
-    /// Returns whether the link of `id` can take another dot. A full link gives up one that only
-    /// waits for its receiver.
+    /// Returns whether the link of `id` can take another dot. If the link is full, removes a dot
+    /// that has arrived and is waiting for its receiver, if there is one.
     fn make_room_for_dot(&mut self, id: MessageId, now: Instant) -> bool {
         let mut dots = 0;
         let mut waiting = None;
@@ -138,17 +144,20 @@ impl Flights {
     /// Returns whether the words of `new` fit among those sent after `recent_us` (rule 9).
     fn has_room_for(&self, new: &Flight, recent_us: f64) -> bool {
         let mut crowd = 0;
-        let mut rival = None;
+        let mut second_initiator: Option<Address> = None;
         for other in &self.flying {
             if !other.has_words || other.message.sent_at.0 as f64 <= recent_us {
                 continue;
             }
-            if other.words.kind == new.words.kind
-                && other.initiator() != new.initiator()
-                && *rival.get_or_insert(other.initiator()) != other.initiator()
-            {
-                return false;
+
+            // Per kind, only the conversations of two initiators have words, counting that of `new`.
+            if other.words.kind == new.words.kind && other.initiator() != new.initiator() {
+                if second_initiator.is_some_and(|second| second != other.initiator()) {
+                    return false;
+                }
+                second_initiator = Some(other.initiator());
             }
+
             // While a read waits, every heartbeat asks the same question.
             let is_read_check = |flight: &Flight| flight.words.kind == WordsKind::ReadCheck;
             if is_read_check(new)
@@ -167,7 +176,7 @@ impl Flights {
         let event = world.event();
         if let Some((action, author)) = performed_action(event) {
             self.single_out(action, author, now);
-            // These only send messages, and may come by the thousand.
+            // Requests and forgeries only send messages, and may come by the thousand.
             if !action.is_request() && !matches!(action, Action::Attack(Attack::Forge { .. })) {
                 self.refresh(world, now);
             }

@@ -1,4 +1,7 @@
 //! The labels on screen, and how long each has to stay (rule 3).
+//!
+//! A label is *new* for [`READ_MS`], and disappears after [`LINGER_MS`]. It goes sooner if an event
+//! replaces it or could make it false, but the clock holds before that event while it is *unread*.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Address, Effect, Role, Term};
@@ -25,18 +28,22 @@ pub(super) struct Labels(Vec<Posted>);
 
 /// A label on screen.
 #[derive(Clone, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each answers its own question"
+)]
 pub(super) struct Posted {
     label: Label,
     /// A label of the same event, or a further refusal, which follows once this one has been read.
     sequel: Option<Box<Posted>>,
     event: u64,
+    /// When it appeared. In a sequel, the screen time is that at which its turn comes.
     since: Instant,
     premises: Premises,
     is_from_action: bool,
     /// Whether it is younger than [`READ_MS`].
     is_new: bool,
-    /// Whether the clock holds for it.
+    /// Whether the clock holds for it. Only a new label is unread, and a pause counts as reading it.
     is_unread: bool,
     /// Whether a label of another kind has appeared since.
     is_superseded: bool,
@@ -69,7 +76,8 @@ impl Labels {
         })
     }
 
-    /// Shows a label of the last event, unless an older one stands for it. Returns whether it did.
+    /// Shows a label of the last event, or queues it as the sequel of the label at its address.
+    /// Returns false if it does neither, because that older label stands for both.
     pub(super) fn post(&mut self, label: Label, world: &ScenarioWorld, now: Instant) -> bool {
         let mut new = Posted {
             sequel: None,
@@ -129,7 +137,10 @@ impl Labels {
         expiries.fold(f64::INFINITY, f64::min)
     }
 
+    /// Ages the labels. One that has been new for long enough gives way to its sequel, or else
+    /// lingers. One that has lingered for long enough is removed.
     pub(super) fn expire(&mut self, screen_ms: f64) {
+        // Taking the sequel or clearing `is_new` postpones `expiry_ms`, so each step checks it again.
         for posted in &mut self.0 {
             if posted.expiry_ms() <= screen_ms
                 && let Some(sequel) = posted.sequel.take()

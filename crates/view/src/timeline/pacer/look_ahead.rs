@@ -4,7 +4,7 @@
 //! have to replay them from the start. For them, only the script's schedule is known.
 
 use raftworks_scenario::{Directive, Run, ScenarioWorld};
-use raftworks_sim::Author;
+use raftworks_sim::{Action, Author};
 
 use super::caption_number;
 use super::repetition::{ScriptedActions, performed_action};
@@ -28,6 +28,24 @@ struct Forecast {
     time_us: f64,
     /// The moment at which the search ended, and has to be repeated.
     expires_at: u64,
+}
+
+/// The event at which a search ends.
+#[derive(Clone, Copy)]
+enum Target<'a> {
+    /// A change of the [`Narration`].
+    Caption,
+    /// The same, or a scripted action that is news after these earlier ones.
+    CaptionOrAction(&'a ScriptedActions),
+}
+
+impl Target<'_> {
+    fn includes(self, action: &Action) -> bool {
+        match self {
+            Target::Caption => false,
+            Target::CaptionOrAction(earlier) => earlier.is_news(action),
+        }
+    }
 }
 
 /// A copy of the run that stays one event ahead, which is cheaper than a copy for each event.
@@ -74,7 +92,7 @@ impl LookAhead {
     /// Returns the time of the next caption, or of the next scripted action that is news.
     pub(super) fn next_stop_us(&mut self, run: &Run, actions: &ScriptedActions) -> f64 {
         if run.moment() >= self.stop.expires_at {
-            self.stop = search(run, Some(actions));
+            self.stop = search(run, Target::CaptionOrAction(actions));
         }
         self.stop.time_us
     }
@@ -82,31 +100,43 @@ impl LookAhead {
     /// Returns the time of the next caption.
     pub(super) fn next_caption_us(&mut self, run: &Run) -> f64 {
         if run.moment() >= self.caption.expires_at {
-            self.caption = search(run, None);
+            self.caption = search(run, Target::Caption);
         }
         self.caption.time_us
     }
 }
 
 /// Identifies the text beside the picture: a caption, or the first violation, which replaces it.
-pub(super) fn narration(world: &ScenarioWorld) -> (Option<u32>, bool) {
-    (caption_number(world), world.violations().is_empty())
+#[derive(PartialEq, Eq)]
+pub(super) struct Narration {
+    caption_number: Option<u32>,
+    has_violation: bool,
 }
 
-/// Searches for the next caption and, given the earlier `actions`, for a new scripted action.
-fn search(run: &Run, actions: Option<&ScriptedActions>) -> Forecast {
+pub(super) fn narration(world: &ScenarioWorld) -> Narration {
+    Narration {
+        caption_number: caption_number(world),
+        has_violation: !world.violations().is_empty(),
+    }
+}
+
+fn search(run: &Run, target: Target<'_>) -> Forecast {
     if run.world().is_live_external() || !run.world().has_script() {
-        return read_schedule(run.world(), actions);
+        return read_schedule(run.world(), target);
     }
 
     let mut ahead = run.fork();
     for _ in 0..MAX_SEARCH_EVENTS {
-        if !ahead.world().has_script() || ahead.step_forward().is_none() {
+        if !ahead.world().has_script() {
             break;
         }
+        if ahead.step_forward().is_none() {
+            break;
+        }
+
         let world = ahead.world();
-        let is_new_action = match (performed_action(world.event()), actions) {
-            (Some((action, Author::Scenario)), Some(actions)) => actions.is_news(action),
+        let is_new_action = match performed_action(world.event()) {
+            Some((action, Author::Scenario)) => target.includes(action),
             _ => false,
         };
         if is_new_action || narration(world) != narration(run.world()) {
@@ -116,18 +146,16 @@ fn search(run: &Run, actions: Option<&ScriptedActions>) -> Forecast {
             };
         }
     }
-    read_schedule(ahead.world(), actions)
+    read_schedule(ahead.world(), target)
 }
 
 /// Like [`search`], but without simulating. It misses the steps that wait for a trigger.
-fn read_schedule(world: &ScenarioWorld, actions: Option<&ScriptedActions>) -> Forecast {
+fn read_schedule(world: &ScenarioWorld, target: Target<'_>) -> Forecast {
     let steps = world.upcoming_steps();
     let found = steps
         .iter()
         .find(|upcoming| match &upcoming.step.directive {
-            Directive::Act(action) | Directive::Invite(action) => {
-                actions.is_some_and(|actions| actions.is_news(action))
-            }
+            Directive::Act(action) | Directive::Invite(action) => target.includes(action),
             Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_) => true,
             Directive::Name { .. } => false,
         });

@@ -108,7 +108,7 @@ pub struct Pacer {
     look_ahead: LookAhead,
     /// The plan for which the current stretch was computed.
     plan: Plan,
-    /// Number of events before the playhead.
+    /// Number of events before the playhead. If the run disagrees, someone else has moved it.
     moment: u64,
     /// The screen time at which the current caption appeared.
     caption_since_ms: f64,
@@ -167,10 +167,11 @@ impl Pacer {
         }
         self.adopt(plan);
 
-        if !self.clock.has_stretch()
-            && let Some(progress) = self.change_or_start_stretch(run)
-        {
-            return progress;
+        if !self.clock.has_stretch() {
+            let progress = self.change_or_start_stretch(run);
+            if let Some(progress) = progress {
+                return progress;
+            }
         }
         if wall_ms.is_nan() || *wall_ms <= 0.0 {
             return Progress::OutOfTime;
@@ -266,7 +267,8 @@ impl Pacer {
     fn change_or_start_stretch(&mut self, run: &mut Run) -> Option<Progress> {
         let now = self.clock.now();
         self.wait.settle(now.screen_ms);
-        if self.scene.expire(now.screen_ms) {
+        let has_expired = self.scene.expire(now.screen_ms);
+        if has_expired {
             self.revision += 1;
             return Some(Progress::Changed);
         }
@@ -345,16 +347,18 @@ impl Pacer {
     /// Lets virtual time pass, at most until the next event at `event_us`.
     fn start_stretch(&mut self, run: &Run, event_us: f64) -> Option<Progress> {
         let (claim, is_skipping) = match self.plan.speed.fixed_rate() {
+            // At a rate of 1, a millisecond on screen covers 1,000 µs.
             Some(rate) => (Claim::new(1.0, 1_000.0 * rate), false),
-            None => self.slowest_claim(run),
+            None => self.begin_paced_stretch(run),
         };
         let claim = claim.until(event_us).until(self.plan.stop_us());
         self.clock.start_stretch(claim, self.scene.next_expiry_ms());
         self.set_skipping(is_skipping)
     }
 
-    /// Combines rules 1 to 5. Also returns whether the result skips ahead.
-    fn slowest_claim(&mut self, run: &Run) -> (Claim, bool) {
+    /// Combines rules 1 to 5 into the claim for the next stretch, and tells `self.wait` whether that
+    /// stretch counts as waiting. Also returns whether it [skips ahead](Pacer::is_skipping).
+    fn begin_paced_stretch(&mut self, run: &Run) -> (Claim, bool) {
         let now = self.clock.now();
         let news = self.scene.news_claim(now).slower(self.caption_claim(run));
         let routine = self.scene.routine_claim(now);
@@ -362,7 +366,7 @@ impl Pacer {
         let scripted_us = self.look_ahead.next_stop_us(run, &self.scene.actions);
         let stop_us = scripted_us.min(self.plan.stop_us());
         let timer_us = self.scene.awaited_timer_us(run.world(), now, stop_us);
-        let Some(limit) = self.wait.limit(now, stop_us, timer_us) else {
+        let Some(limit) = self.wait.choose_goal(now, stop_us, timer_us) else {
             return (news.slower(routine), false);
         };
 
@@ -370,6 +374,8 @@ impl Pacer {
         if waiting.is_slower_than(news) {
             self.wait.start_spending(now.screen_ms);
         }
+
+        // Playback counts as skipping if a routine message gets less than half its usual time.
         let flight_ms = news.slower(limit).screen_ms(self.scene.latency_us());
         (news.slower(waiting), flight_ms < ROUTINE_MS / 2.0)
     }
@@ -415,7 +421,7 @@ impl Pacer {
         }
     }
 
-    /// Sets whether playback skips ahead, and reports a change.
+    /// Returns `Some(Progress::Changed)` if the value is new, because the picture depends on it.
     fn set_skipping(&mut self, is_skipping: bool) -> Option<Progress> {
         if self.is_skipping == is_skipping {
             return None;
@@ -438,6 +444,7 @@ impl Pacer {
 struct NextEvent {
     /// Infinite if there is no next event.
     time_us: f64,
+    /// The screen time by which the viewer has read whatever the event would replace.
     earliest_ms: f64,
 }
 

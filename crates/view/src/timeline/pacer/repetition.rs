@@ -13,7 +13,6 @@ const REMEMBERED_ACTIONS: usize = 64;
 /// Number of latencies over which the candidates of one term, and their voters, form one wave.
 const ELECTION_SPAN: f64 = 3.0;
 
-/// A kind of thing that can repeat.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Topic {
     Message(WordsKind),
@@ -30,7 +29,7 @@ impl Topic {
     }
 }
 
-/// Things of one topic that start at about the same time.
+/// Messages or labels of one topic that start at about the same time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Wave {
     topic: Topic,
@@ -38,7 +37,7 @@ pub(super) struct Wave {
     start: Instant,
     /// Position among the topic's waves, from 1.
     pub(super) number: u32,
-    /// Number of things in the wave so far.
+    /// Number of messages or labels in the wave so far.
     pub(super) size: u32,
 }
 
@@ -51,7 +50,8 @@ impl Wave {
         if self.topic.is_part_of_election() && self.term == term {
             return now.virtual_us >= self.start.virtual_us + ELECTION_SPAN * latency_us;
         }
-        // Without latency, an exchange of any length takes no virtual time. It must still get old.
+        // Without latency, an exchange of any length takes no virtual time. Its wave must still
+        // end, so screen time counts too.
         now.virtual_us >= self.start.virtual_us + latency_us
             || now.screen_ms >= self.start.screen_ms + LINGER_MS
     }
@@ -62,7 +62,8 @@ impl Wave {
 pub(super) struct Waves(Vec<Wave>);
 
 impl Waves {
-    /// Counts a thing that starts `now`, and returns its wave.
+    /// Adds a message or label to the current wave of `topic`, or starts the next wave if that one
+    /// is over. Returns the wave that it joined.
     pub(super) fn join(&mut self, topic: Topic, term: Term, now: Instant, latency_us: f64) -> Wave {
         let first = Wave {
             topic,
@@ -127,6 +128,7 @@ impl ScriptedActions {
         match performed_action(event) {
             Some((_, Author::User)) => {}
             Some((action, _)) => self.0.push(action.clone()),
+            // A fresh start without an action is a caption.
             None => self.0.clear(),
         }
         if self.0.len() > REMEMBERED_ACTIONS {

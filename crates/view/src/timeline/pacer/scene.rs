@@ -25,6 +25,7 @@ pub(super) struct Scene {
     pub(super) actions: ScriptedActions,
     waves: Waves,
     timers: Timers,
+    /// The virtual time at which the latest beat, the slow start after a decision, ends (rule 2).
     beat_end_us: f64,
     /// *L* in the rules.
     latency_us: f64,
@@ -96,7 +97,10 @@ impl Scene {
         }
 
         let has_label = self.post_labels(world, now);
-        let has_message = !event.sent.is_empty() && self.launch_messages(world, event.number, now);
+        if event.sent.is_empty() {
+            return is_fresh_start || has_label;
+        }
+        let has_message = self.launch_messages(world, event.number, now);
         is_fresh_start || has_label || has_message
     }
 
@@ -112,10 +116,15 @@ impl Scene {
             let wave = self
                 .waves
                 .join(Topic::Label(kind), label.term, now, self.latency_us);
-            if !wave.is_news() || !self.labels.post(label, world, now) {
+            if !wave.is_news() {
+                continue;
+            }
+            let is_posted = self.labels.post(label, world, now);
+            if !is_posted {
                 continue;
             }
             has_posted = true;
+
             if wave.size == 1 && kind != LabelKind::Vote {
                 self.start_beat(now);
             }
@@ -155,10 +164,18 @@ impl Scene {
         now: Instant,
     ) -> bool {
         let topic = Topic::Message(kind);
+
+        // While nothing else happens, the first wave of heartbeats is worth showing.
         if kind == WordsKind::Heartbeat && was_quiet && self.waves.has_only(topic) {
-            return self.waves.join(topic, term, now, self.latency_us).number == 1;
+            let wave = self.waves.join(topic, term, now, self.latency_us);
+            return wave.number == 1;
         }
-        !kind.is_routine() && self.waves.join(topic, term, now, self.latency_us).is_news()
+        if kind.is_routine() {
+            return false;
+        }
+
+        let wave = self.waves.join(topic, term, now, self.latency_us);
+        wave.is_news()
     }
 
     fn start_beat(&mut self, now: Instant) {
@@ -276,7 +293,8 @@ impl Scene {
     }
 }
 
-/// Returns the instant of the last event of `world`, had the way from there to `now` run at `pace`.
+/// Returns the instant of the last event of `world`. Its screen time is calculated backward from
+/// `now`, as if playback had run at `pace` in between.
 fn backdate(world: &ScenarioWorld, now: Instant, pace: Claim) -> Instant {
     let virtual_us = world.now().0 as f64;
     Instant {

@@ -9,15 +9,21 @@ use super::clock::{Claim, Instant};
 
 /// Maximum extra screen time for reaching a stop, after waiting for a timer that did not expire.
 const OVERTIME_MS: f64 = 900.0;
+/// A wait with less screen time left than this no longer makes a timer its goal.
+const MIN_TIMER_WAIT_MS: f64 = 1.0;
 
 /// The screen time that has been spent on waiting since the last news.
 ///
 /// The goal of a wait can move, as when a late heartbeat resets a timer. The new goal then gets only
 /// the time that is left, so that false alarms cannot add up.
+///
+/// The pacer calls [`Wait::choose_goal`] before a stretch, and then [`Wait::start_spending`] if the
+/// wait determines the speed. After the stretch, [`Wait::settle`] charges its time to that goal.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wait {
     goal: Option<Goal>,
     spent_ms: f64,
+    /// The part of `spent_ms` during which the goal was a timer.
     spent_on_timers_ms: f64,
     /// The start of the current stretch, if it counts as waiting.
     spending_since_ms: Option<f64>,
@@ -26,15 +32,26 @@ pub(super) struct Wait {
 /// The end of a wait, with its virtual time.
 #[derive(Clone, Copy, Debug)]
 enum Goal {
+    /// A caption, a scripted action that is news, or the end of playback.
     Stop(f64),
+    /// An election timeout, or the retry of a stuck request.
     Timer(f64),
 }
 
 impl Wait {
-    /// Returns the slowest speed that ends the wait in time, or `None` if there is nothing to wait
-    /// for. The time of the next stop or timer is infinite if there is none.
-    pub(super) fn limit(&mut self, now: Instant, stop_us: f64, timer_us: f64) -> Option<Claim> {
+    /// Makes the next timer or stop the goal, and returns the slowest speed that reaches it in time.
+    /// Returns `None` if there is nothing to wait for.
+    ///
+    /// `stop_us` and `timer_us` are infinite if there is no stop or timer.
+    pub(super) fn choose_goal(
+        &mut self,
+        now: Instant,
+        stop_us: f64,
+        timer_us: f64,
+    ) -> Option<Claim> {
         let has_stop = stop_us.is_finite() && stop_us > now.virtual_us;
+
+        // After a timer, the same wait continues to the stop, if there is one.
         let is_over = match self.goal.take() {
             Some(Goal::Stop(time_us)) => time_us <= now.virtual_us,
             Some(Goal::Timer(time_us)) => time_us <= now.virtual_us && !has_stop,
@@ -45,13 +62,14 @@ impl Wait {
         }
 
         let left_ms = WAIT_MS - self.spent_ms;
-        if timer_us < stop_us && left_ms >= 1.0 {
+        if timer_us < stop_us && left_ms >= MIN_TIMER_WAIT_MS {
             self.goal = Some(Goal::Timer(timer_us));
             return Some(Claim::spread(left_ms, now, timer_us));
         }
         if !has_stop {
             return None;
         }
+
         self.goal = Some(Goal::Stop(stop_us));
         let left_ms = left_ms + self.spent_on_timers_ms.min(OVERTIME_MS);
         Some(Claim::spread(left_ms.max(0.0), now, stop_us))
@@ -81,6 +99,7 @@ pub(super) struct Timers(Vec<Timer>);
 #[derive(Clone, Copy, Debug, Default)]
 struct Timer {
     deadline: Option<Time>,
+    /// The virtual time at which `deadline` was last seen to change.
     reset_us: f64,
 }
 

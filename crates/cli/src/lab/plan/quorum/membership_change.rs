@@ -21,7 +21,6 @@ struct PlanReport {
     joint_consensus: Vec<PlanStep>,
 }
 
-/// One step of a membership change.
 #[derive(Serialize)]
 struct PlanStep {
     /// The scenario action, or `None` if the leader takes the step automatically.
@@ -35,7 +34,7 @@ struct PlanStep {
     is_joint: bool,
 }
 
-/// Prints both plans, or the reason that the servers that are down rule out a plan.
+/// Prints both plans. If the servers in `--down` make the change impossible, prints why.
 pub(super) fn run(
     from: &Members,
     to: &[ServerId],
@@ -49,7 +48,9 @@ pub(super) fn run(
         Err(error @ (PlanError::InvalidConfiguration(_) | PlanError::TooManyVoters(_))) => {
             return Err(format!("--to: {error}"));
         }
-        Err(error) => {
+        Err(
+            error @ (PlanError::Unavailable | PlanError::LosesQuorum | PlanError::CannotCatchUp(_)),
+        ) => {
             let reason = error.to_string();
             return conclude(json, &json!({ "no_plan": reason }), "", false, &reason);
         }

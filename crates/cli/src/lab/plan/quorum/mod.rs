@@ -46,7 +46,7 @@ pub(crate) struct QuorumArguments {
     json: bool,
 }
 
-/// A list of servers from the command line.
+/// A newtype, because clap would take a plain `Vec` for a repeatable option.
 #[derive(Clone)]
 struct ServerList(Vec<ServerId>);
 
@@ -83,18 +83,22 @@ struct QuorumReport {
     /// The assumed fraction of the time that each server is down.
     #[serde(skip)]
     server_downtime: f64,
-    /// The fault tolerance that is left with `--down`; `Some(None)` if there is no quorum.
+    /// Present only with `--down`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[expect(
-        clippy::option_option,
-        reason = "an absent key and null differ in the JSON"
-    )]
-    remaining_fault_tolerance: Option<Option<usize>>,
+    remaining_fault_tolerance: Option<RemainingTolerance>,
     /// For each `--site`, whether a quorum remains without it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     survives_site_failure: Vec<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     availability_with_extra_voter: Option<f64>,
+}
+
+/// The number of further failures that the cluster tolerates. In JSON, it is a number or `null`.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+enum RemainingTolerance {
+    Servers(usize),
+    QuorumLost,
 }
 
 impl QuorumArguments {
@@ -134,7 +138,7 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     }
 
     let report = analyze(members, arguments)?;
-    let has_quorum = report.remaining_fault_tolerance != Some(None);
+    let has_quorum = report.remaining_fault_tolerance != Some(RemainingTolerance::QuorumLost);
     let summary = if has_quorum {
         "every election quorum overlaps every other quorum"
     } else {
@@ -144,7 +148,7 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     conclude(arguments.json, &report, &text, has_quorum, summary)
 }
 
-/// Checks that `--site` and `--down` name only voters.
+/// Checks that `--site` and `--down` name only servers in `--voters` or `--to`.
 fn check_servers(arguments: &QuorumArguments) -> Result<(), String> {
     let lists = [Some(&arguments.voters), arguments.to.as_ref()];
     let check = |option: &str, ids: &[ServerId]| {
@@ -180,14 +184,17 @@ fn analyze(members: Members, arguments: &QuorumArguments) -> Result<QuorumReport
         survives_site_failure.push(quorums.remaining_fault_tolerance(&down).is_some());
     }
 
+    let remaining_fault_tolerance = arguments.down.as_ref().map(|down| {
+        quorums
+            .remaining_fault_tolerance(&down.0)
+            .map_or(RemainingTolerance::QuorumLost, RemainingTolerance::Servers)
+    });
+
     Ok(QuorumReport {
         fault_tolerance: quorums.fault_tolerance(),
         availability: quorums.availability(&arguments.failures()),
         server_downtime: arguments.failure_probability,
-        remaining_fault_tolerance: arguments
-            .down
-            .as_ref()
-            .map(|down| quorums.remaining_fault_tolerance(&down.0)),
+        remaining_fault_tolerance,
         survives_site_failure,
         availability_with_extra_voter: availability_with_extra_voter(arguments),
     })
@@ -214,8 +221,8 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
     )];
     if let Some(remaining) = report.remaining_fault_tolerance {
         let tolerance = match remaining {
-            Some(servers) => counted(servers, "server"),
-            None => "none, the quorum is lost".to_owned(),
+            RemainingTolerance::Servers(servers) => counted(servers, "server"),
+            RemainingTolerance::QuorumLost => "none, the quorum is lost".to_owned(),
         };
         lines.push(format!(
             "Remaining fault tolerance with {down_set} down: {tolerance}"
@@ -239,7 +246,7 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
     lines.push(format!(
         "Availability: {} {condition} is down {}% of the time",
         format_availability(report.availability),
-        // Rounded, because 0.07 * 100.0 is 7.000000000000001.
+        // A percentage rounded to ten decimals, because 0.07 * 100.0 is 7.000000000000001.
         (report.server_downtime * 1e12).round() / 1e10
     ));
 
