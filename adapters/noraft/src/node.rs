@@ -1,4 +1,7 @@
 //! Passes the simulator's inputs to noraft and performs its actions.
+//!
+//! The adapter serves reads itself. A leader tags a heartbeat with the number of the read, and each
+//! follower repeats the tag in its reply. Replies from a quorum confirm the leadership (§8).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +74,7 @@ impl RaftNode for NoRaft {
 
     fn step(&mut self, input: Input<Envelope>, io: &mut Io<Self>) {
         let is_leader = self.node.role().is_leader();
-        // The read that this step's messages name, if they serve to confirm one.
+        // The read with which this step's messages are tagged, if any.
         let mut read = None;
         match input {
             Input::Timer | Input::ElectionTimeout => self.node.handle_election_timeout(),
@@ -89,6 +92,7 @@ impl RaftNode for NoRaft {
             }
             Input::ChangeMembership(change) => self.change_membership(change),
             Input::Compact => self.compact(io),
+            // The other inputs belong to features that this adapter does not use.
             _ => {}
         }
 
@@ -133,7 +137,7 @@ impl RaftNode for NoRaft {
 
 /// Inputs.
 impl NoRaft {
-    /// Handles a message. Returns the read that the reply must name.
+    /// Handles a message. Returns the read with which the reply must be tagged.
     fn receive(&mut self, envelope: Envelope, io: &mut Io<Self>) -> Option<u64> {
         let message = &envelope.message;
         self.commands.extend(envelope.commands);
@@ -148,7 +152,7 @@ impl NoRaft {
             self.install(snapshot, io);
         }
 
-        // A call asks this server to confirm the read, and a reply confirms one of its own.
+        // A tagged reply confirms a read that is pending here. A tagged call needs a tagged reply.
         let read = envelope.read?;
         if let Some(confirmed_by) = self.reads.get_mut(&read) {
             confirmed_by.insert(message.from());
@@ -156,7 +160,6 @@ impl NoRaft {
         matches!(message, Message::AppendEntriesCall { .. }).then_some(read)
     }
 
-    /// Takes a snapshot at the last applied entry.
     fn compact(&mut self, io: &mut Io<Self>) {
         let log = self.node.log();
         if let Some((last, config)) = log.get_position_and_config(io.applied().into()) {
@@ -294,7 +297,7 @@ impl NoRaft {
         });
     }
 
-    /// Wraps `message` with the commands of its entries, whose number it limits.
+    /// Cuts an append down to `max_entries_per_message`, and attaches its entries' commands.
     fn envelope(&self, mut message: Message, read: Option<u64>) -> Envelope {
         let mut commands = Commands::new();
         if let Message::AppendEntriesCall { entries, .. } = &mut message {
@@ -331,6 +334,7 @@ impl NoRaft {
         Record::Vote(self.node.current_term(), self.node.voted_for())
     }
 
+    /// Skips no-op and configuration entries, which have no command.
     fn commands_of(&self, entries: &LogEntries) -> Commands {
         entries
             .iter_with_positions()

@@ -72,8 +72,9 @@ pub(crate) fn describe(message: &Message) -> MessageInfo {
             entries: entries.len() as u64,
             leader_commit: commit_index.get(),
         },
-        // The reply only names the follower's last entry. One from the current term must be the
-        // leader's. For an older one, only the leader can tell whether the logs match.
+        // The reply has no success flag, and only names the follower's last entry. If that entry is
+        // from the current term, it came from the leader, so the logs match. If it is older, only
+        // the leader can tell.
         Message::AppendEntriesReply { last_position, .. } => {
             let success = last_position.term == message.term();
             MessageInfo::AppendEntriesReply {

@@ -69,7 +69,6 @@ fn entries_after(log: &LogEntries, last: LogPosition) -> LogEntries {
     }
 }
 
-/// Returns the number of entries from the start of `log` up to and including `last`.
 fn count_up_to(log: &LogEntries, last: LogPosition) -> usize {
     (last.index - log.prev_position().index).get() as usize
 }

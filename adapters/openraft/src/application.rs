@@ -22,7 +22,6 @@ pub(crate) async fn propose(raft: Raft, host: Host, command: u64) {
     }
 }
 
-/// Answers a linearizable read, or rejects it.
 pub(crate) async fn read(raft: Raft, host: Host, read: u64) {
     if host.lock().is_recovering {
         host.io(move |io| io.reject(read));
@@ -49,9 +48,10 @@ pub(crate) async fn recover(raft: Raft, host: Host) {
     }
 }
 
-/// Changes the voters, and then removes the nodes that this has left behind.
+/// Takes up to two calls: one adds nodes and replaces the voters, and one removes learners.
 pub(crate) async fn change_membership(raft: Raft, change: Change) {
     let current = raft.metrics().borrow_watched().membership_config.clone();
+    // In a joint configuration, the last set has the incoming voters.
     let old_voters = current
         .get_joint_config()
         .last()
@@ -76,6 +76,7 @@ pub(crate) async fn change_membership(raft: Raft, change: Change) {
 
     let mut removed = &old_nodes - &nodes;
     if !retain {
+        // The first call has already removed the outgoing voters.
         removed = &removed - &old_voters;
     }
     if !removed.is_empty() {
@@ -84,7 +85,7 @@ pub(crate) async fn change_membership(raft: Raft, change: Change) {
     }
 }
 
-/// Applies `change` to the set of `voters`, and to that of all `nodes`, which includes the learners.
+/// `nodes` holds both the voters and the learners.
 fn apply_change(change: Change, voters: &mut BTreeSet<u64>, nodes: &mut BTreeSet<u64>) {
     match change {
         Change::AddVoter(id) => {
@@ -109,8 +110,8 @@ fn apply_change(change: Change, voters: &mut BTreeSet<u64>, nodes: &mut BTreeSet
     }
 }
 
-/// Leaves a joint configuration. openraft does so only within the call that has entered it, which
-/// fails if the leader changes.
+/// Finishes an interrupted change by proposing an empty one. openraft leaves a joint configuration
+/// only within `change_membership`, and the original call fails if the leader changes.
 pub(crate) async fn leave_joint_configuration(raft: Raft) {
     let no_change = ChangeMembers::AddVoterIds(BTreeSet::new());
     drop(raft.change_membership(no_change, false).await);

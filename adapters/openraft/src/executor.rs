@@ -116,7 +116,7 @@ impl Drop for Executor {
 }
 
 impl Task {
-    /// Creates a task, and marks it as ready for its first poll.
+    /// The new task starts out in `ready`, so that it gets its first poll.
     fn new(id: u64, future: BoxFuture<'static, ()>, ready: &ReadyTasks) -> Task {
         let ready = Arc::clone(ready);
         let waker = Waker::from(Arc::new(TaskWaker { id, ready }));
@@ -140,7 +140,6 @@ fn pop_random(ready: &ReadyTasks) -> Option<u64> {
 }
 
 impl Scope {
-    /// Moves the clock forward to `now`, and wakes the tasks whose timers are due.
     fn advance(&mut self, now: Duration) {
         self.now = self.now.max(now);
         while let Some(timer) = self.timers.first_entry()

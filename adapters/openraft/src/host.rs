@@ -25,7 +25,8 @@ pub(crate) struct HostState {
     pub(crate) flushes: VecDeque<Box<dyn FnOnce() + Send>>,
     /// The requests that await a response, by their ID.
     pub(crate) calls: BTreeMap<u64, oneshot::Sender<Response>>,
-    pub(crate) next_call: u64,
+    /// The ID of the latest request.
+    pub(crate) last_call: u64,
     /// Whether openraft's main task is waiting in `save_vote`, and so cannot publish metrics.
     pub(crate) is_saving_vote: bool,
     /// Whether the node must refuse reads because its state machine may be out of date.
@@ -42,8 +43,9 @@ impl Host {
             outputs: Vec::new(),
             flushes: VecDeque::new(),
             calls: BTreeMap::new(),
-            // A response to a request from before a crash must not match a new request.
-            next_call: u64::from(incarnation) << 32,
+            // Each restart has its own range of 2^32 IDs, so that a response to a request from
+            // before a crash cannot match a new request.
+            last_call: u64::from(incarnation) << 32,
             is_saving_vote: false,
             is_recovering: false,
             paused_appliers: None,

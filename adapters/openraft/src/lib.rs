@@ -179,7 +179,8 @@ fn config(setup: &Setup) -> Config {
         max_payload_entries: setup.max_entries_per_message,
         // The simulator decides when to take a snapshot.
         snapshot_policy: SnapshotPolicy::Never,
-        // These two vary between runs, so that a search covers several settings.
+        // These two vary between runs, so that a search covers several settings: compaction keeps
+        // 0, 1 or 2 entries, and the flag is on in half of the runs.
         max_in_snapshot_log_to_keep: setup.cluster_seed % 3,
         broadcast_submitted_on_append: Some(setup.cluster_seed % 2 == 1),
         ..Config::default()
@@ -198,12 +199,12 @@ fn run(executor: &mut Executor, host: &Host, io: &mut Io<OpenRaft>, first: impl 
     }
 }
 
-/// Handles `input`, usually by starting a task.
 fn handle(raft: Raft, host: Host, input: Input<Message>) {
     match input {
         Input::Timer if leads_joint_configuration(&raft) => {
             spawn(application::leave_joint_configuration(raft));
         }
+        // `run` has already woken the tasks whose timers are due.
         Input::Timer => {}
         Input::Message { from, message } => spawn(network::receive(raft, host, from, message)),
         Input::Flushed(_) => {
@@ -223,7 +224,7 @@ fn handle(raft: Raft, host: Host, input: Input<Message>) {
         Input::Compact => spawn(async move { raft.trigger().snapshot().await }),
         Input::PauseApply => host.lock().paused_appliers = Some(Vec::new()),
         Input::ResumeApply => host.lock().paused_appliers = None,
-        Input::Stall(_) => unreachable!("not declared"),
+        Input::Stall(_) => unreachable!("`stalls` is not declared"),
     }
 }
 

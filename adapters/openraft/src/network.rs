@@ -122,7 +122,6 @@ pub(crate) struct Client {
 }
 
 impl Client {
-    /// Sends `request`, and waits for its response until the timeout.
     async fn call(&self, request: Request) -> Result<Response, NetworkError<Types>> {
         let (sender, receiver) = oneshot::channel();
         let call = self.register_call(sender);
@@ -145,8 +144,8 @@ impl Client {
         // A call that has timed out or was canceled leaves its sender behind.
         state.calls.retain(|_, caller| !caller.is_closed());
 
-        state.next_call += 1;
-        let call = state.next_call;
+        state.last_call += 1;
+        let call = state.last_call;
         state.calls.insert(call, sender);
         call
     }

@@ -73,6 +73,8 @@ fn followers(metrics: &RaftMetrics<Types>) -> Vec<Progress> {
         .collect()
 }
 
+/// Derives the role from the stored vote. The metrics must agree, unless they are stale because
+/// openraft is waiting for that vote to be saved.
 fn role(host: &HostState, metrics: &RaftMetrics<Types>) -> NodeRole {
     let own_vote = host
         .store
@@ -113,7 +115,6 @@ fn membership(members: &Members) -> Membership {
     }
 }
 
-/// Describes a request to the server `to`.
 pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
     match request {
         Request::Vote(request) => MessageInfo::RequestVote {
@@ -145,14 +146,14 @@ pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
     }
 }
 
-/// Describes a response, which often has no meaning without its request.
+/// Needs the request, because a response does not say which snapshot or kind of vote it is about.
 pub(crate) fn response(request: &Request, response: &Response) -> MessageInfo {
     match (request, response) {
         (Request::Vote(_), Response::Vote(response)) => MessageInfo::RequestVoteReply {
             term: response.vote.leader_id.term,
             granted: response.vote_granted,
         },
-        (_, Response::Vote(response)) => MessageInfo::RequestPreVoteReply {
+        (Request::PreVote(_), Response::Vote(response)) => MessageInfo::RequestPreVoteReply {
             granted: response.vote_granted,
         },
         (Request::Append(request), Response::Append(response)) => {
@@ -172,6 +173,7 @@ pub(crate) fn response(request: &Request, response: &Response) -> MessageInfo {
                 match_index: (response.vote == *vote).then(|| index(snapshot.meta.last_log_id)),
             }
         }
+        // The paper has no response to a leadership transfer.
         _ => MessageInfo::Other,
     }
 }

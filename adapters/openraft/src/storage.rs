@@ -37,6 +37,7 @@ pub(crate) struct Store {
     /// `votedFor`. openraft overwrites its own copy once it learns of the term's leader.
     pub(crate) voted_for: Option<u64>,
     pub(crate) log: BTreeMap<u64, Entry>,
+    /// The last entry that compaction has removed from `log`.
     purged: Option<LogId>,
     pub(crate) committed: Option<LogId>,
     pub(crate) snapshot: Option<Snapshot>,
@@ -89,7 +90,8 @@ impl Store {
         }
     }
 
-    /// Replaces the vote. A committed vote names the term's leader, not whom this server voted for.
+    /// Keeps `voted_for` in step with the vote. openraft calls a vote *committed* once it has won:
+    /// it then names the term's leader, and not the candidate that this server voted for.
     fn set_vote(&mut self, vote: Vote) {
         let old = self.vote.replace(vote);
         if !vote.committed {

@@ -17,7 +17,6 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Starts a node on `log`, and schedules its first tick.
     pub(crate) fn start(setup: &Setup, log: DiskLog, io: &mut Io<RaftIo>) -> Server {
         let tick_us = setup
             .heartbeat_us
@@ -59,6 +58,7 @@ impl Server {
                 let data = encode(index);
                 self.handle(Event::Snapshot { index, data }, None, io)
             }
+            // The current release's `lib.rs` handles reads, transfers and membership changes.
             _ => Vec::new(),
         }
     }
@@ -87,10 +87,13 @@ impl Server {
 
     /// Runs the clock forward until the node acts. The library has no call to start an election.
     fn tick_until_timeout(&mut self, io: &mut Io<RaftIo>) -> Vec<Action> {
-        (0..self.max_election_ticks)
-            .map(|_| self.handle(Event::Tick, None, io))
-            .find(|actions| !actions.is_empty())
-            .unwrap_or_default()
+        for _ in 0..self.max_election_ticks {
+            let actions = self.handle(Event::Tick, None, io);
+            if !actions.is_empty() {
+                return actions;
+            }
+        }
+        Vec::new()
     }
 
     pub(crate) fn status(&self) -> Status {
@@ -114,7 +117,7 @@ impl Server {
     }
 }
 
-/// Performs an action that all releases have, and ignores any other.
+/// Ignores actions other than these three, so a caller that needs one must handle it first.
 pub(crate) fn perform(action: Action, io: &mut Io<RaftIo>) {
     match action {
         Action::Send { to, message } => io.send(to, message),
@@ -124,7 +127,7 @@ pub(crate) fn perform(action: Action, io: &mut Io<RaftIo>) {
     }
 }
 
-/// Describes a message that all releases have. Any other is [`MessageInfo::Other`].
+/// Knows only the messages of release 0.5.0, so a caller must describe newer ones itself.
 pub(crate) fn describe(message: &Message) -> MessageInfo {
     let term = message.term();
     match message {

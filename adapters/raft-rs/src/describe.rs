@@ -43,7 +43,7 @@ pub(crate) fn status(raft: &Raft<Store>, membership: Membership) -> Status {
 pub(crate) fn entry(entry: &Entry) -> EntryInfo {
     let kind = match entry.get_entry_type() {
         EntryType::EntryNormal => command(entry).map_or(EntryKind::Noop, EntryKind::Command),
-        _ => EntryKind::Membership(None),
+        EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => EntryKind::Membership(None),
     };
     EntryInfo {
         term: entry.get_term(),

@@ -40,6 +40,8 @@ pub struct RaftRs {
     raw: RawNode<Store>,
     ticker: Ticker,
     writes_in_background: bool,
+    /// Whether a flush is in progress. There is at most one, and its token is the number of the
+    /// latest `Ready` that it covers.
     is_flushing: bool,
     /// The `Ready`s that are being written in the background, oldest first.
     unpersisted: VecDeque<UnpersistedReady>,
@@ -48,13 +50,13 @@ pub struct RaftRs {
     is_apply_paused: bool,
     /// The contexts of the reads that were forwarded to this server.
     forwarded_reads: BTreeSet<Vec<u8>>,
+    /// The workaround that [`RaftRs::without`] has turned off.
     disabled: Option<Workaround>,
 }
 
-/// A `Ready` that is not yet durable.
 struct UnpersistedReady {
     number: u64,
-    /// The messages that must wait until it is.
+    /// The messages that may be sent only once the `Ready` is durable.
     messages: Vec<Message>,
 }
 
@@ -93,6 +95,7 @@ impl RaftNode for RaftRs {
         RaftRs {
             raw: RawNode::new(&config, store, &logger).expect("the configuration is valid"),
             ticker,
+            // Bit 0 of the seed chooses the way to write. `ticks` uses bit 1.
             writes_in_background: setup.cluster_seed & 1 == 1,
             is_flushing: false,
             unpersisted: VecDeque::new(),
@@ -193,23 +196,25 @@ impl RaftRs {
             Input::Compact => self.write(Record::Compact(self.raw.store().take_snapshot()), io),
             Input::PauseApply => self.is_apply_paused = true,
             Input::ResumeApply => self.is_apply_paused = false,
-            Input::Stall(_) => unreachable!("not declared"),
+            Input::Stall(_) => unreachable!("`stalls` is not declared"),
         }
     }
 
     fn receive(&mut self, message: Message) {
-        let is_dropped = match message.get_msg_type() {
-            MessageType::MsgTimeoutNow => !self.may_campaign(),
+        match message.get_msg_type() {
+            MessageType::MsgTimeoutNow if !self.may_campaign() => return,
             MessageType::MsgReadIndex if self.uses(Workaround::DropDuplicateReads) => {
                 let context = message.entries[0].data.to_vec();
-                !self.forwarded_reads.insert(context)
+                let is_new = self.forwarded_reads.insert(context);
+                if !is_new {
+                    return;
+                }
             }
-            _ => false,
-        };
-        if !is_dropped {
-            // An error means a response from a non-member, or a dropped proposal.
-            let _ = self.raw.step(message);
+            _ => {}
         }
+
+        // An error means a response from a non-member, or a dropped proposal.
+        let _ = self.raw.step(message);
     }
 
     /// Returns whether [`Workaround::PersistBeforeCampaign`] allows an election now.
@@ -359,7 +364,6 @@ fn send(messages: Vec<Message>, io: &mut Io<RaftRs>) {
     }
 }
 
-/// Translates `change` into the steps that lead to it from the current `members`.
 fn conf_change(change: Change, members: &ConfState) -> ConfChangeV2 {
     use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 

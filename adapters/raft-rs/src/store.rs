@@ -96,8 +96,8 @@ impl Store {
         self.snapshot.clone_from(snapshot);
     }
 
-    /// Returns a snapshot at the last applied entry. An older one would not do for a new member,
-    /// because raft-rs ignores a snapshot that does not list its recipient.
+    /// Returns a snapshot at the last applied entry. The stored snapshot may predate a new member,
+    /// and raft-rs ignores a snapshot that does not list its recipient.
     pub(crate) fn take_snapshot(&self) -> Snapshot {
         let term = self.term_at(self.applied).expect("it is in the log");
         snapshot(self.applied, term, self.members.clone())
@@ -127,7 +127,7 @@ impl Store {
         self.entry(index).map(Entry::get_term)
     }
 
-    /// Returns the position of `index` in `entries`. It must be after the snapshot.
+    /// Returns the position in `entries` of `index`, which must be after the snapshot.
     fn offset(&self, index: u64) -> usize {
         (index - self.snapshot_index() - 1) as usize
     }

@@ -7,6 +7,11 @@ use raftworks_harness::{Io, RaftNode, Setup};
 
 use super::store::{ENTRY_BYTES, Store};
 
+/// The default of raft-rs for the number of unacknowledged appends per follower.
+const DEFAULT_WINDOW: usize = 256;
+/// A window that is small enough to fill up in a short run.
+const SMALL_WINDOW: usize = 8;
+
 /// The source of a node's ticks and election timeouts.
 pub(crate) struct Ticker {
     tick_us: u64,
@@ -30,6 +35,13 @@ impl Ticker {
     }
 
     pub(crate) fn config(&self, setup: &Setup, applied: u64) -> Config {
+        // Bit 1 of the seed gives half of the runs each window. `node` uses bit 0.
+        let window = if setup.cluster_seed & 2 == 0 {
+            DEFAULT_WINDOW
+        } else {
+            SMALL_WINDOW
+        };
+
         Config {
             id: setup.id,
             applied,
@@ -39,8 +51,7 @@ impl Ticker {
             pre_vote: setup.pre_vote,
             check_quorum: setup.check_quorum,
             max_size_per_msg: setup.max_entries_per_message.saturating_mul(ENTRY_BYTES),
-            // Half of the runs have a window that is small enough to fill up.
-            max_inflight_msgs: if setup.cluster_seed & 2 == 0 { 256 } else { 8 },
+            max_inflight_msgs: window,
             ..Config::default()
         }
     }

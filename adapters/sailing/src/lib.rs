@@ -73,7 +73,7 @@ pub struct Sailing {
     snapshot: Position,
 }
 
-/// The index and term of an entry. Positions are ordered by index first.
+/// Ordered by index first, so that `max` picks the later of two snapshots.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Position {
     index: u64,
@@ -170,6 +170,8 @@ impl RaftNode for Sailing {
                     store::complete(record, log, stable);
                 }
             }
+            // The library takes snapshots by itself, so `Compact` is ignored. The other inputs
+            // belong to capabilities that are not declared.
             _ => {}
         }
 
@@ -210,6 +212,7 @@ impl RaftNode for Sailing {
                 EntryKind::Command(u64::decode_exact(entry.data_bytes()).unwrap())
             }
             lib::EntryKind::ConfChange => EntryKind::Membership(None),
+            // A no-op entry, or a change of the read mode, which this adapter never proposes.
             _ => EntryKind::Noop,
         };
         Some(EntryInfo {
@@ -297,10 +300,10 @@ impl Sailing {
             .collect()
     }
 
-    /// Takes note of a new snapshot.
+    /// Advances `snapshot` to the start of the log, or to a durable snapshot of committed entries.
     ///
     /// If the log catches up while a received snapshot is being written, the library keeps its log,
-    /// but still acknowledges the snapshot. The simulator must know that it is durable.
+    /// but still acknowledges the snapshot. The simulator must know that the snapshot is durable.
     fn update_snapshot(&mut self) {
         let base = Position {
             index: self.log.base,
@@ -348,7 +351,6 @@ impl Sailing {
         assert!(!raft.is_poisoned(), "poisoned: {:?}", raft.poison_reason());
     }
 
-    /// Writes the new records of both stores, and starts a flush.
     fn flush_writes(&mut self, io: &mut Io<Self>) {
         let records = store::take_writes(&mut self.log, &mut self.stable);
         if records.is_empty() {

@@ -74,6 +74,7 @@ pub fn complete(record: Record, log: &mut Log, stable: &mut Stable) {
             log.waiting.retain(|other| *other != id);
             log.done.push_back(LogDone::Appended(id));
         }
+        // `restore` has discarded the entries of this append, and has no completion itself.
         Record::Append(..) | Record::Restore(..) => {}
         Record::Compact(index) => log.done.push_back(LogDone::Compacted(index)),
         Record::Hard(id, state) => {
@@ -98,14 +99,14 @@ pub struct Log {
     pub entries: Vec<Entry>,
     /// The records that have yet to be passed to the disk.
     pub writes: Vec<Record>,
-    /// Appends whose completion is still wanted.
+    /// The appends that are not yet durable, except those that `restore` has discarded.
     pub waiting: Vec<OpId>,
     /// The completions that the library has yet to poll.
     pub done: VecDeque<LogDone>,
 }
 
 impl Log {
-    /// Returns the position of `index` in `entries`. It must be after `base`.
+    /// Returns the position in `entries` of `index`, which must be after `base`.
     fn offset(&self, index: Index) -> usize {
         (index.get() - self.base - 1) as usize
     }
@@ -123,6 +124,7 @@ impl LogStore for Log {
     }
 
     fn term(&self, index: Index) -> Result<Term, Infallible> {
+        // The trait requires term 0, and not an error, for an index outside the log.
         Ok(match index.get().cmp(&self.base) {
             Ordering::Less => Term::ZERO,
             Ordering::Equal => self.base_term,

@@ -19,7 +19,7 @@ const UNCHECKED_RPC: &str = "[raftworks:unchecked-rpc]";
 /// The start of the name of a lab's program. A hash of its source follows.
 pub const LAB_NAME_PREFIX: &str = "lab ";
 
-/// The number of hexadecimal digits in that hash.
+/// The number of hexadecimal digits of the source's hash that the name shows.
 const VERSION_DIGITS: usize = 8;
 
 /// The student's settings for a solution. Everything else is detected.
@@ -106,7 +106,9 @@ fn main_package(
     let fields = options.fields.join(" ");
     let public_api = options.public_api;
 
-    // The tester was part of the package until 2024, and changed its rules twice.
+    // Until 2024, the course's tester was part of the package, so its source shows its rules. That
+    // of 2021 ignores a command that is applied twice. Those of 2021 and 2022 call
+    // `CondInstallSnapshot` before they install a snapshot.
     let allows_repeats = sources
         .values()
         .any(|text| text.contains("m.CommandIndex > lastApplied"));
@@ -140,6 +142,7 @@ fn constructor(sources: &Overlay) -> Option<&str> {
         .values()
         .flat_map(|text| text.split("\nfunc "))
         .filter_map(constructor_name)
+        // `false` sorts first, so `Make` wins over any other candidate.
         .min_by_key(|&name| name != "Make")
 }
 
@@ -173,6 +176,7 @@ fn divert_calls(labrpc: &Path) -> Result<(PathBuf, String), String> {
 fn without_annotations(tester: &Path) -> Result<Overlay, String> {
     let mut files = Overlay::new();
     for (path, text) in go_files(tester)? {
+        // A bare `return` fits only a function without results.
         let is_annotation = |line: &&str| {
             line.starts_with("func Annotate") && line.ends_with(") {") && !line.contains(") (")
         };

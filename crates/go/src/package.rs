@@ -43,6 +43,9 @@ const SOURCES: [(&str, &str); 20] = sources! {
 /// Overrides `GOFLAGS=-race`, because the race detector needs cgo.
 const NO_RACE: &str = "-race=false";
 
+/// The template with which `go list` prints a [`Row`] for each package outside the standard library.
+const ROW_FORMAT: &str = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
+
 const MODULE_ADVICE: &str = "help: a lab of 2020 has no module. Run `go mod init lab` in its `src` \
     folder, and change imports such as \"../labrpc\" to \"lab/labrpc\". Parts A to C can then be tested.";
 
@@ -64,27 +67,26 @@ impl Package {
     ///
     /// Returns an error unless the directory has Go files and is part of a module.
     pub fn find(toolchain: Toolchain, directory: &Path) -> Result<Package, String> {
-        let format = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
         let mut go = toolchain.go(directory);
-        go.args(["list", NO_RACE, "-e", "-deps", "-f", format]);
+        go.args(["list", NO_RACE, "-e", "-deps", "-f", ROW_FORMAT]);
         let list = standard_output(go.output()).map_err(with_module_advice)?;
 
         // With `-deps`, Go lists a package after all of its dependencies.
-        let mut rows = list
-            .lines()
-            .map(|line| line.split('\t').collect::<Vec<_>>());
-        let last = rows.next_back().unwrap_or_default();
-        let Some([name, import_path, path]) = last.first_chunk().filter(|row| !row[0].is_empty())
+        let mut rows = list.lines().map(Row::parse);
+        let Some(own) = rows
+            .next_back()
+            .flatten()
+            .filter(|row| !row.name.is_empty())
         else {
             return Err(format!("{} has no Go package", directory.display()));
         };
 
         Ok(Package {
             toolchain,
-            name: (*name).to_owned(),
-            import_path: (*import_path).to_owned(),
-            directory: path.into(),
-            dependencies: rows.filter_map(|row| Some(row.get(2)?.into())).collect(),
+            name: own.name.to_owned(),
+            import_path: own.import_path.to_owned(),
+            directory: own.directory.into(),
+            dependencies: rows.flatten().map(|row| row.directory.into()).collect(),
         })
     }
 
@@ -145,8 +147,8 @@ impl Package {
         })
     }
 
-    /// Runs a `go` command that compiles `target`, and returns the path of the executable. That
-    /// replaces the previous one of the same `variant`.
+    /// Runs a `go` command that compiles `target`, and returns the path of the executable.
+    /// A later build of this package with the same `variant` overwrites the executable.
     fn compile(
         &self,
         command: &[&str],
@@ -171,7 +173,6 @@ impl Package {
         Ok(executable)
     }
 
-    /// Runs `go` to its end, and passes the name of each package that it compiles to `on_compile`.
     fn run_compiler(
         &self,
         go: &mut Command,
@@ -229,6 +230,25 @@ impl Package {
                 .map_err(|error| io_error("write", &path, &error))?;
         }
         Ok(path)
+    }
+}
+
+/// One package in the output of `go list`.
+struct Row<'a> {
+    /// Empty if Go found no source files.
+    name: &'a str,
+    import_path: &'a str,
+    directory: &'a str,
+}
+
+impl Row<'_> {
+    fn parse(line: &str) -> Option<Row<'_>> {
+        let mut columns = line.split('\t');
+        Some(Row {
+            name: columns.next()?,
+            import_path: columns.next()?,
+            directory: columns.next()?,
+        })
     }
 }
 

@@ -1,5 +1,10 @@
 //! The edits to Go's standard library. They call the functions in `runtime/`.
 //!
+//! A *node* is a group of goroutines with its own clock and random numbers: one simulated server, or
+//! a package's tests. A *step* is a server's handling of one input. We prefix our names with `rw`
+//! or `Rw`.
+//!
+//! The edits apply in order, and a later one may match the text that an earlier one has inserted.
 //! No edit adds a line, so the positions in a stack trace stay valid.
 
 use std::collections::BTreeMap;
@@ -9,9 +14,10 @@ use self::Edit::{Enter, Import, Replace};
 use crate::read;
 
 enum Edit {
-    /// Inserts a statement at the start of the function whose declaration begins with this text.
+    /// `Enter(declaration, statement)` inserts `statement` at the start of the function whose
+    /// first line begins with `declaration`.
     Enter(&'static str, &'static str),
-    /// Replaces the only occurrence of a text.
+    /// `Replace(old, new)` replaces `old`, which must occur exactly once.
     Replace(&'static str, &'static str),
     /// Imports a package.
     Import(&'static str),
@@ -20,6 +26,7 @@ enum Edit {
 const AT_CHANNEL: &str = "rwPoint(sys.GetCallerPC(), RwChannel)";
 const NOT_SYNCTEST: &str = "if bubble.rw != nil { return }";
 const OWN_QUEUE: &str = "if n := rwNodeOf(gp); n != nil { n.put(gp); return }";
+/// The second argument of `RwLock` is added to the number of locks that the goroutine holds.
 const AT_LOCK: &str = "runtime.RwLock(sys.GetCallerPC(), 1)";
 
 #[rustfmt::skip]
@@ -161,7 +168,7 @@ pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> 
     Ok(files)
 }
 
-/// Replaces `old` with `new`, unless it is missing or ambiguous.
+/// Returns `None` unless `old` occurs exactly once.
 pub(crate) fn replace_once(text: &str, old: &str, new: &str) -> Option<String> {
     (text.matches(old).count() == 1).then(|| text.replace(old, new))
 }

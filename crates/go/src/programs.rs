@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use crate::{LabDescription, io_error};
 
-/// The exit status of tests that need something that is not simulated. `sim/failure.go` has it too.
+/// The exit status of tests that need something that is not simulated. It must equal the one in
+/// `sim/failure.go`.
 const UNSUPPORTED_STATUS: i32 = 3;
 
 const SHARING_ADVICE: &str = "help: one server has used a channel, timer or WaitGroup that another \

@@ -6,8 +6,8 @@ use std::{fs, io};
 
 use crate::io_error;
 
-/// The supported releases, newest first. The last number of an installed release may differ. If the
-/// user has neither, the first is downloaded.
+/// The supported releases, newest first. An installed Go may differ from one of them in its last
+/// number. If it matches neither, the first release is downloaded.
 pub const RELEASES: [&str; 2] = ["go1.27.3", "go1.26.8"];
 
 /// An installation of Go whose files an overlay can replace.

@@ -68,7 +68,7 @@ impl<N: RaftNode> Implementation for Adapter<N> {
             return Err(hang_error("`start`"));
         }
 
-        let disk: Vec<N::Record> = disk.iter().map(unwrap).collect();
+        let disk: Vec<N::Record> = disk.iter().map(downcast).collect();
         let mut io = Io::new(setup);
         let start = || {
             let mut node = Box::new(RunningNode {
@@ -102,7 +102,7 @@ impl<N: RaftNode> Node for RunningNode<N> {
 
         self.io.now_us = now_us;
         let step = || {
-            self.node.step(input.map_message(unwrap), &mut self.io);
+            self.node.step(input.map_message(downcast), &mut self.io);
             self.report()
         };
         watchdog::watch("step", || panics::catch(step))?
@@ -129,7 +129,8 @@ impl<N: RaftNode> RunningNode<N> {
         Ok(result)
     }
 
-    /// Updates the copy of the log, and returns the part that differs.
+    /// Updates the copy of the log, and returns the part that differs. `self.status` must still be
+    /// that of the previous step.
     fn log_change(&mut self, status: &Status) -> Result<Option<LogChange>, NodeError> {
         let base = status.snapshot_index;
         let has_new_snapshot =
@@ -195,7 +196,7 @@ fn hang_error(call: &str) -> NodeError {
     NodeError::new(NodeErrorKind::Process, message)
 }
 
-fn unwrap<T: Clone + 'static>(value: &Opaque) -> T {
+fn downcast<T: Clone + 'static>(value: &Opaque) -> T {
     value
         .get::<T>()
         .expect("all servers run the same adapter")

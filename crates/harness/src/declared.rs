@@ -6,8 +6,10 @@ use raftworks_sim::external::{
     StepResult,
 };
 
-/// An implementation with the given capabilities. If they include its own timeouts, the clocks of its
-/// nodes are scaled to match. Scaling them a second time changes nothing.
+/// An implementation that declares `capabilities` in place of its own.
+///
+/// If the capabilities name the library's fixed timeouts, each node's clock is scaled so that those
+/// fit the scenario. A `Declared` may wrap another with the same timeouts: the inner scale is then 1.
 pub(crate) struct Declared {
     pub(crate) inner: External,
     pub(crate) capabilities: Capabilities,
@@ -90,7 +92,6 @@ impl Scale {
         u64::try_from((u128::from(us) * self.simulator).div_ceil(self.library)).unwrap_or(u64::MAX)
     }
 
-    /// Converts the times in `result` to the simulator's clock.
     fn convert(self, mut result: StepResult) -> StepResult {
         for output in &mut result.outputs {
             if let Output::WakeAt(us)

@@ -1,4 +1,6 @@
 //! Compares two runs of one scenario, and finds the first input at which they differ.
+//!
+//! The runs are compared [`Life`] by life: the steps of one server from a start to the next crash.
 
 use raftworks_sim::external::{StepResult, TapeStep};
 use raftworks_sim::notation::DisplayMicros;
@@ -10,9 +12,9 @@ const USUAL_CAUSES: &str = "The usual causes are iteration over a hash map or se
     generator that is not seeded from the setup, the system clock, threads, and state that is \
     shared between servers or runs.";
 
-/// The step at which two lives of one server diverge.
 struct Divergence {
     time_us: u64,
+    /// A sentence with a leading space, to follow the first sentence of the explanation.
     description: String,
 }
 
@@ -34,7 +36,8 @@ pub(crate) fn difference(first: &Trial, second: &Trial) -> Option<String> {
         return None;
     }
 
-    // Later differences are usually consequences of the earliest one.
+    // Later differences are usually consequences of the earliest one. There is no step to name if
+    // the runs differ only in their inputs or lengths.
     let earliest = pairs
         .iter()
         .filter_map(|(ours, theirs)| first_divergence(ours, theirs))
@@ -57,8 +60,8 @@ fn behave_alike(ours: &Life, theirs: &Life) -> bool {
     })
 }
 
-/// Returns the first step that differs, unless its input differs too, which means that the cause is
-/// on another server.
+/// Returns the first step whose result differs. Returns `None` if an input differs first, because
+/// the cause is then outside this life.
 fn first_divergence(ours: &Life, theirs: &Life) -> Option<Divergence> {
     let timed_input = |step: &TapeStep| format!("{} {:?}", step.now_us, step.input);
     for (number, (step, other)) in ours.steps.iter().zip(&theirs.steps).enumerate() {

@@ -32,7 +32,8 @@ pub(crate) fn shorten(text: &str) -> String {
 }
 
 fn fill(first_indent: &str, later_indent: &str, text: &str) -> String {
-    // A list is broken only after a semicolon, so that each name stays in one piece.
+    // A list is broken only after a semicolon, so that each name stays in one piece. Short items
+    // tell it from prose that has a semicolon.
     let is_list = text.contains("; ") && text.split("; ").all(|item| item.len() < WIDTH / 2);
 
     let mut filled = String::new();

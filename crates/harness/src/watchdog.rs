@@ -21,7 +21,8 @@ thread_local! {
     static ACTIVITY: OnceCell<Arc<Activity>> = const { OnceCell::new() };
     /// The number of calls in the current job.
     static CALLS: Cell<u64> = const { Cell::new(0) };
-    /// The number of the call that hung in an earlier run of the current job.
+    /// The number of the call that hung in an earlier run of the current job. It is never reset,
+    /// because the repeated run has a thread of its own.
     static INTERRUPTED_CALL: Cell<Option<u64>> = const { Cell::new(None) };
 }
 

@@ -44,7 +44,8 @@ struct Generator {
     files: [String; FILES],
     /// The open blocks, innermost last.
     blocks: Vec<Block>,
-    /// The starting file of the TODO comment that the next line may continue.
+    /// If the previous line was part of a TODO comment, the file that it went to. A comment on the
+    /// next line continues it. `read_line` clears this field, and `append_todo` sets it.
     todo_file: Option<usize>,
 }
 

@@ -14,14 +14,17 @@ use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{EventKind, Host, Role, ServerId, Time};
 
 use crate::api::{Call, Cluster, EffectKind, Rpc, Trigger};
-use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};
+use crate::check::{
+    Breach, Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker,
+};
 use crate::program::{Playback, Program, ProgramError, Transcript};
 use crate::stage::Stage;
 use crate::trial::{Plan, Trial};
 
 /// The maximum size of all replies in one run.
 const MAX_RUN_BYTES: usize = 16 << 20;
-/// The number of calls, several times that of an ordinary run, at which duplicates may be excused.
+/// The number of calls, several times that of an ordinary run, at which a run is checked for traffic
+/// that the network's duplicates have caused. See [`Runner::is_catch_up_amplified`].
 const AMPLIFIED_CALLS: usize = 4_000;
 /// The number of calls within [`BURST_US`] that counts as a flood. At this rate, a run would reach
 /// [`MAX_CALLS`] in a tenth of the time that it has for its goal.
@@ -109,8 +112,10 @@ pub(crate) fn run(
     Ok(outcome)
 }
 
-/// Runs `plan`, and then its patient version if it has missed its premise. Returns the last run with
-/// its plan. A transcript covers both runs, so a replay takes the same course.
+/// Runs `plan`. If the elections that its scenario needs (the *premise*) have not happened, runs the
+/// slower [`Plan::patient`] as well. Returns the last run with its plan.
+///
+/// A transcript covers both runs, so a replay takes the same course.
 fn run_to_premise<'a>(
     plan: &'a Plan,
     program: &Rc<dyn Program>,
@@ -170,7 +175,6 @@ pub(crate) fn shrink(
     Ok(Some(Arc::clone(search.best())))
 }
 
-/// Runs the scenarios that the shrinker proposes.
 struct CandidateTester<'a> {
     stage: Stage,
     program: &'a Rc<dyn Program>,
@@ -224,7 +228,23 @@ fn failure_point(failure: &Failure) -> FailurePoint {
     }
 }
 
-/// Simulates a plan event by event, and checks the cluster after each.
+/// The way in which a run ends. See the fields of [`Outcome`].
+struct End {
+    verdict: Verdict,
+    failure: Option<Failure>,
+}
+
+impl End {
+    const PASSED: End = End {
+        verdict: Verdict::Passed,
+        failure: None,
+    };
+    const INCONCLUSIVE: End = End {
+        verdict: Verdict::Inconclusive,
+        failure: None,
+    };
+}
+
 struct Runner<'a> {
     plan: &'a Plan,
     cluster: Cluster,
@@ -234,9 +254,10 @@ struct Runner<'a> {
     /// The number of the scenario's steps that have not run yet.
     steps_left: usize,
     has_recovery: bool,
+    /// Present once all steps have run, if the plan has a recovery phase.
     goal: Option<GoalChecker>,
+    /// Whether any server has been the leader.
     has_elected: bool,
-    failure: Option<Failure>,
 }
 
 impl<'a> Runner<'a> {
@@ -255,7 +276,6 @@ impl<'a> Runner<'a> {
             has_recovery: plan.recovery_at().is_some(),
             goal: None,
             has_elected: false,
-            failure: None,
         }
     }
 
@@ -263,21 +283,20 @@ impl<'a> Runner<'a> {
         self.world.omit_packets();
 
         // The servers have started before the first event, so the first check precedes it too.
-        let mut verdict = loop {
-            if let Some(verdict) = self.observe()? {
-                break verdict;
+        let mut end = loop {
+            if let Some(end) = self.observe()? {
+                break end;
             }
             self.step();
         };
 
         // A pass shows nothing if the situation that the scenario tests has not come about.
-        if verdict == Verdict::Passed && !self.plan.has_premise(&self.calls) {
-            verdict = Verdict::Inconclusive;
-            self.failure = None;
+        if end.verdict == Verdict::Passed && !self.plan.has_premise(&self.calls) {
+            end = End::INCONCLUSIVE;
         }
         Ok(Outcome {
-            verdict,
-            failure: self.failure,
+            verdict: end.verdict,
+            failure: end.failure,
             calls: self.calls,
             world: self.world,
         })
@@ -291,8 +310,8 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Inspects the cluster after an event. Returns the verdict if the run is over.
-    fn observe(&mut self) -> Result<Option<Verdict>, ProgramError> {
+    /// Inspects the cluster after an event. Returns `None` if the run goes on.
+    fn observe(&mut self) -> Result<Option<End>, ProgramError> {
         if let Some(error) = self.cluster.error() {
             return Err(error);
         }
@@ -301,18 +320,18 @@ impl<'a> Runner<'a> {
 
         // The rules come before the simulator's properties, because they name the mistake.
         for position in new_calls.clone() {
-            if let Some(verdict) = self.check_call(position) {
-                return Ok(Some(verdict));
+            if let Some(end) = self.check_call(position) {
+                return Ok(Some(end));
             }
         }
-        if let Some(verdict) = self.check_properties(last_call) {
-            return Ok(Some(verdict));
+        if let Some(end) = self.check_properties(last_call) {
+            return Ok(Some(end));
         }
         if let Some(error) = self.world.node_error() {
             return Err(ProgramError::Failed(error.to_string()));
         }
-        if let Some(verdict) = self.check_traffic(new_calls) {
-            return Ok(Some(verdict));
+        if let Some(end) = self.check_traffic(new_calls) {
+            return Ok(Some(end));
         }
         Ok(self.check_goal(last_call))
     }
@@ -328,7 +347,7 @@ impl<'a> Runner<'a> {
         first..self.calls.len()
     }
 
-    fn check_call(&mut self, position: usize) -> Option<Verdict> {
+    fn check_call(&mut self, position: usize) -> Option<End> {
         let call = &self.calls[position];
         let after = match &call.after {
             Ok(after) => after,
@@ -341,10 +360,10 @@ impl<'a> Runner<'a> {
         if let Some(goal) = &mut self.goal {
             goal.on_call(call);
         }
-        if let Err((mistake, line)) = self.rules.check(call, after) {
+        if let Err(Breach { mistake, line }) = self.rules.check(call, after) {
             // The test has caused this stale read, by forcing a timeout during a lease.
             if matches!(mistake, Mistake::StaleRead { .. }) && self.rules.has_broken_lease(call) {
-                return Some(Verdict::Inconclusive);
+                return Some(End::INCONCLUSIVE);
             }
             return Some(self.fail(self.problem_of(mistake), Some(position), line));
         }
@@ -353,11 +372,11 @@ impl<'a> Runner<'a> {
         if was_leader == (after.role == Role::Leader) {
             return None;
         }
-        self.check_leader_change()
+        self.on_leader_change()
     }
 
-    /// Ends a run whose leader changes in a stage that cannot handle a second one.
-    fn check_leader_change(&mut self) -> Option<Verdict> {
+    /// Handles an election or a leader that steps down. The first change is the first election.
+    fn on_leader_change(&mut self) -> Option<End> {
         if !self.has_elected {
             self.has_elected = true;
             return None;
@@ -366,7 +385,7 @@ impl<'a> Runner<'a> {
         // A leader may step down by itself (CheckQuorum), and its successor needs log repair. A
         // steady scenario has no faults to excuse that, so its goal reports the change.
         if self.plan.stage.has_one_leader() && !self.plan.is_steady() {
-            return Some(Verdict::Inconclusive);
+            return Some(End::INCONCLUSIVE);
         }
         None
     }
@@ -385,7 +404,7 @@ impl<'a> Runner<'a> {
         Problem::Mistake(mistake)
     }
 
-    fn check_properties(&mut self, last_call: Option<usize>) -> Option<Verdict> {
+    fn check_properties(&self, last_call: Option<usize>) -> Option<End> {
         // A wrong `matchIndex` is the cause of any wrong commit in the same call.
         let violations = self.world.violations();
         let is_cause = |violation: &&Violation| violation.property == Property::MatchTruthful;
@@ -393,25 +412,26 @@ impl<'a> Runner<'a> {
         let position = self.call_at_fault(last_call);
         let call = position.map(|position| &self.calls[position]);
         if call.is_some_and(|call| self.rules.is_vote_for_leader(call)) {
-            return Some(Verdict::Inconclusive);
+            return Some(End::INCONCLUSIVE);
         }
 
-        let mut problem = Problem::Violation(violation.clone());
-        let mut needs_restriction = violation.property == Property::UpToDateVote;
-        if violation.property == Property::RunsOn {
-            problem = Problem::Flood;
+        let problem = if violation.property == Property::RunsOn {
+            Problem::Flood
         } else if violation.property == Property::CommitJustified
             && let Some(call) = call
             && let Ok(after) = &call.after
             && let Some(index) = self.rules.old_term_commit(call, after)
         {
-            problem = Problem::Mistake(Mistake::OldTermCommitted(index));
-            needs_restriction = true;
-        }
+            Problem::Mistake(Mistake::OldTermCommitted(index))
+        } else {
+            Problem::Violation(violation.clone())
+        };
 
         // The learner has not been asked for the rules of §5.4 yet.
+        let needs_restriction = violation.property == Property::UpToDateVote
+            || matches!(problem, Problem::Mistake(Mistake::OldTermCommitted(_)));
         if needs_restriction && self.plan.stage < Stage::Restriction {
-            return Some(Verdict::Inconclusive);
+            return Some(End::INCONCLUSIVE);
         }
 
         let line = call.and_then(|call| line_at_fault(call, violation.detail));
@@ -431,12 +451,12 @@ impl<'a> Runner<'a> {
     }
 
     /// Ends a run whose messages multiply without bound.
-    fn check_traffic(&mut self, new_calls: Range<usize>) -> Option<Verdict> {
+    fn check_traffic(&self, new_calls: Range<usize>) -> Option<End> {
         let earlier = self.calls.iter().nth_back(BURST_CALLS);
         let is_burst = earlier.is_some_and(|call| self.world.now().0 - call.time.0 < BURST_US);
         let is_busy = is_burst || new_calls.contains(&AMPLIFIED_CALLS);
         if is_busy && self.is_catch_up_amplified() {
-            return Some(Verdict::Inconclusive);
+            return Some(End::INCONCLUSIVE);
         }
         if is_burst || self.calls.len() > MAX_CALLS || self.cluster.reply_bytes() > MAX_RUN_BYTES {
             return Some(self.fail(Problem::Flood, new_calls.last(), None));
@@ -472,14 +492,14 @@ impl<'a> Runner<'a> {
         catch_ups > heartbeats
     }
 
-    fn check_goal(&mut self, last_call: Option<usize>) -> Option<Verdict> {
+    fn check_goal(&mut self, last_call: Option<usize>) -> Option<End> {
         // Without a recovery phase, there is no goal, and the run only has to reach its end.
         if !self.has_recovery {
             let is_due = |time: Time| time <= self.plan.faults.until;
             if self.world.next_time().is_some_and(is_due) {
                 return None;
             }
-            return Some(Verdict::Passed);
+            return Some(End::PASSED);
         }
 
         // The last steps may still isolate a server or send the client's request.
@@ -487,11 +507,13 @@ impl<'a> Runner<'a> {
             return None;
         }
 
-        let start = || GoalChecker::new(self.plan, &self.world);
-        match self.goal.get_or_insert_with(start).status(&self.world) {
+        let goal = self
+            .goal
+            .get_or_insert_with(|| GoalChecker::new(self.plan, &self.world));
+        match goal.on_event(&self.world) {
             GoalStatus::Pending => None,
-            GoalStatus::Reached => Some(Verdict::Passed),
-            GoalStatus::Excused => Some(Verdict::Inconclusive),
+            GoalStatus::Reached => Some(End::PASSED),
+            GoalStatus::Excused => Some(End::INCONCLUSIVE),
             GoalStatus::Stuck(deadline, problem) => Some(self.end_with(Failure {
                 moment: self.world.events(),
                 time: deadline,
@@ -503,8 +525,8 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Ends the run with a problem of the latest event.
-    fn fail(&mut self, problem: Problem, call: Option<usize>, line: Option<u32>) -> Verdict {
+    /// Attributes `problem` to the latest event.
+    fn fail(&self, problem: Problem, call: Option<usize>, line: Option<u32>) -> End {
         self.end_with(Failure {
             moment: self.world.events(),
             time: self.world.now(),
@@ -514,12 +536,16 @@ impl<'a> Runner<'a> {
         })
     }
 
-    fn end_with(&mut self, failure: Failure) -> Verdict {
-        let failure = self.failure.insert(failure);
-        if failure.problem.is_tolerated_in(self.plan) {
-            return Verdict::Passed;
+    fn end_with(&self, failure: Failure) -> End {
+        let verdict = if failure.problem.is_tolerated_in(self.plan) {
+            Verdict::Passed
+        } else {
+            Verdict::Failed
+        };
+        End {
+            verdict,
+            failure: Some(failure),
         }
-        Verdict::Failed
     }
 
     /// Holds back the elections that the scenario or the stage rules out.

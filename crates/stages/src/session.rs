@@ -34,7 +34,8 @@ pub struct Session {
     trials: Vec<Trial>,
     /// The number of trials before the stage's own: 1 if the last failure is tried first.
     retried: usize,
-    /// The result of each trial that has been handed out, once it has finished.
+    /// One slot for each trial that has been handed out, in the order of `trials`. A slot is `None`
+    /// while its job runs.
     results: Vec<Option<JobResult>>,
     /// The number of leading trials that have finished without a failure or an error.
     done: usize,
@@ -46,7 +47,8 @@ pub struct Session {
 #[derive(Debug)]
 enum Phase {
     Testing,
-    /// A job that follows the trials is due or, once it is taken, running.
+    /// The trials are over, and a job shrinks or records one of them. It is held here until
+    /// [`Session::next_job`] hands it out.
     Concluding(Option<Job>),
     Done(Report),
 }
@@ -158,7 +160,8 @@ pub struct Totals {
     /// The hand-written scenarios that were inconclusive.
     pub inconclusive_scenarios: Vec<Trial>,
     /// The run to show, with its transcript for a [`Replay`](crate::Replay). For a pass, it is the
-    /// run of the first note that has steps, or else the stage's [example](Trial::example).
+    /// run of the first note if that note can be explained step by step, or else the stage's
+    /// [example](Trial::example).
     /// Otherwise, it is the first of the inconclusive runs that were not replaced.
     pub example: (Trial, Transcript),
 }
@@ -244,6 +247,7 @@ impl Session {
                 done: self.done,
                 total: self.trials.len(),
             },
+            // `done` stops short of the end only if a trial has failed.
             (Phase::Concluding(_), Some(_)) => Progress::Shrinking,
             _ => Progress::Finishing,
         }
@@ -295,7 +299,8 @@ impl Session {
         mut self,
         mut launch: impl FnMut(bool) -> Result<Rc<dyn Program>, ProgramError>,
     ) -> Report {
-        let mut program = launch(false);
+        let is_isolated = false;
+        let mut program = launch(is_isolated);
         while let Some(job) = self.next_job() {
             if job.needs_fresh_program() {
                 program = launch(job.needs_isolation());
@@ -405,7 +410,6 @@ impl Session {
         Trial::example(self.stage)
     }
 
-    /// Returns each note with the first trial that has it.
     fn notes(&self) -> BTreeMap<Note, Trial> {
         let mut notes = BTreeMap::new();
         for (result, _) in self.finished_tests() {
@@ -435,6 +439,7 @@ impl Session {
         let mut digests = Vec::new();
         for (result, last) in self.finished_tests() {
             let trial = &result.job.trial;
+            // No trial has failed, so a verdict other than a pass is inconclusive.
             match (&trial.origin, last.verdict) {
                 (Origin::Scenario(_), Verdict::Passed) => totals.scenarios += 1,
                 (Origin::Scenario(_), _) => totals.inconclusive_scenarios.push(trial.clone()),

@@ -26,17 +26,22 @@ pub enum Stage {
     Reads,
 }
 
+struct Files {
+    start: &'static str,
+    solution: &'static str,
+}
+
 macro_rules! files {
     ($($stage:literal)+) => {
-        [$((
-            include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-start.js")),
-            include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-solution.js")),
-        )),+]
+        [$(Files {
+            start: include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-start.js")),
+            solution: include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-solution.js")),
+        }),+]
     };
 }
 
 /// The starting file and the solution of each stage, generated from `js/solution.js`.
-const FILES: [(&str, &str); 8] = files!(1 2 3 4 5 6 7 8);
+const FILES: [Files; 8] = files!(1 2 3 4 5 6 7 8);
 
 impl Stage {
     /// All stages, in order.
@@ -70,12 +75,12 @@ impl Stage {
 
     /// Returns JavaScript that solves the previous stage and marks the work of this one.
     pub fn starting_file(self) -> &'static str {
-        FILES[self as usize - 1].0
+        FILES[self as usize - 1].start
     }
 
     /// Returns JavaScript that passes this stage.
     pub fn solution(self) -> &'static str {
-        FILES[self as usize - 1].1
+        FILES[self as usize - 1].solution
     }
 
     /// Returns whether only server 1 campaigns, so that logs never diverge.

@@ -202,7 +202,9 @@ fn without_comments_and_strings(source: &str) -> String {
         let line = || rest.lines().next().unwrap_or_default();
         let skipped = match first {
             '/' if rest.starts_with("//") => Some(line().len()),
-            '/' if rest.starts_with("/*") => rest[2..].find("*/").map(|end| end + 4),
+            '/' if rest.starts_with("/*") => rest["/*".len()..]
+                .find("*/")
+                .map(|inner| inner + "/**/".len()),
             '"' | '\'' => string_length(line(), first),
             '`' => string_length(rest, first),
             _ => None,

@@ -1,4 +1,7 @@
-//! The calls that differ between releases of noraft.
+//! The calls that differ between releases of noraft, as 0.4.0 and 0.5.0 need them.
+//!
+//! The counterpart for the current release is `adapters/noraft/src/release.rs`. The two adapters
+//! share `node`, `report` and `storage`, so both files must define the same items.
 
 use noraft::{Log, Message, Node, NodeId, Term};
 use raftworks_harness::Setup;

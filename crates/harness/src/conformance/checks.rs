@@ -11,7 +11,9 @@ use crate::trial::Trial;
 /// A scenario that tests one feature.
 pub(super) struct Check {
     pub(super) name: &'static str,
+    /// Returns whether the declared capabilities include the feature.
     pub(super) applies: fn(&Capabilities) -> bool,
+    /// Returns the text of the scenario.
     pub(super) scenario: fn(&Capabilities) -> String,
     /// Looks for mistakes in the runs that the scenario's expectations cannot show.
     pub(super) inspect: fn(&[Trial], &Capabilities) -> Option<Mistake>,
@@ -21,6 +23,7 @@ pub(super) struct Check {
     pub(super) advice: &'static str,
 }
 
+/// The defaults for `applies`, `inspect` and `repeats`. A check must set the other fields.
 const DEFAULT: Check = Check {
     name: "",
     applies: |_| true,
@@ -35,7 +38,7 @@ fn three_servers(until_s: u32, lines: &[&str]) -> String {
     format!("servers 3\nuntil {until_s}s\n{}", lines.join("\n"))
 }
 
-/// Joins the lines of a scenario in which server 4 is a spare.
+/// Joins the lines of a scenario in which server 4 is a spare: it runs, but is not yet a member.
 fn with_spare(until_s: u32, lines: &[&str]) -> String {
     format!(
         "servers 4\nmembers 1 2 3\nuntil {until_s}s\nat 1s write x=1\n{}",

@@ -1,4 +1,7 @@
 //! Finds specific mistakes of an adapter in the recorded steps of the conformance scenarios.
+//!
+//! Each `pub(super)` function belongs to one scenario in `checks`, whose times and servers it relies
+//! on. It receives one trial per seed, and returns the first mistake that it finds.
 
 use std::ops::Range;
 
@@ -8,7 +11,6 @@ use raftworks_sim::external::{
 
 use crate::trial::{Life, Trial, outputs};
 
-/// A mistake in an adapter.
 #[derive(Clone, Copy)]
 pub(super) struct Mistake {
     /// The symptom, as a clause.
@@ -167,7 +169,6 @@ fn reported_state(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> 
     None
 }
 
-/// Checks that the servers write records and make them durable.
 fn disk_use(trials: &[Trial]) -> Option<Mistake> {
     if !has_output(trials, |output| matches!(output, Output::Write(_))) {
         return Some(Mistake {
@@ -228,7 +229,7 @@ pub(super) fn forced_elections(trials: &[Trial], _: &Capabilities) -> Option<Mis
             .iter()
             .any(|time_us| REACTION_US.contains(time_us))
     };
-    // One sender may be the leader.
+    // The leader sends heartbeats anyway, so a second server must send something too.
     let has_effect = |trial: &Trial| trial.lives.iter().filter(reacts).count() > 1;
     if trials.iter().any(has_effect) {
         return None;
@@ -289,7 +290,9 @@ pub(super) fn pre_vote(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
 
 /// Checks that server 4, which is an isolated spare, stays silent.
 pub(super) fn joining(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
-    let speaks_first = |life: &Life| life.setup.id == 4 && life.steps.iter().any(sends);
+    const SPARE: u64 = 4;
+
+    let speaks_first = |life: &Life| life.setup.id == SPARE && life.steps.iter().any(sends);
     if !lives(trials).any(speaks_first) {
         return None;
     }
@@ -329,7 +332,6 @@ fn timer_count(life: &Life) -> usize {
         .count()
 }
 
-/// Returns whether all servers send their messages at the same instants.
 fn sends_in_lockstep(trial: &Trial) -> bool {
     trial
         .lives
@@ -351,7 +353,6 @@ fn sends(step: &TapeStep) -> bool {
         .any(|output| matches!(output, Output::Send { .. }))
 }
 
-/// Returns the times of the steps that send messages.
 fn send_times(life: &Life) -> Vec<u64> {
     life.steps
         .iter()

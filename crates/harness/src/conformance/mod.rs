@@ -28,6 +28,13 @@ const NONDETERMINISM: Mistake = Mistake {
     advice: "Failures can be shrunk and reproduced only if the node is deterministic.",
 };
 
+/// A mistake, with the kind of error under which the report lists it.
+#[derive(Clone, Copy)]
+struct Finding {
+    kind: NodeErrorKind,
+    mistake: Mistake,
+}
+
 impl Harness {
     /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
     /// Run this before [`fuzz`](Harness::fuzz), whose findings mean little otherwise.
@@ -59,7 +66,6 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that the test can run an implementation with these capabilities.
 fn check_testable(capabilities: &Capabilities) -> Result<(), String> {
     if let Some((declared, needed)) = missing_prerequisite(capabilities) {
         return Err(format!(
@@ -77,7 +83,7 @@ fn check_testable(capabilities: &Capabilities) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns a declared capability and the one that it lacks to have any effect.
+/// Returns the name of a declared capability, and that of an undeclared one which it requires.
 fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'static str)> {
     let changes_members = declared.membership != MembershipModel::Fixed;
     if declared.reports_log && !declared.reports_status {
@@ -103,15 +109,15 @@ fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'stat
 /// Runs one check, adds it to `report`, and returns its verdict.
 fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Verdict, String> {
     let mut trials = run_trials(harness, check)?;
-    let mistake = find_mistake(harness, check, &trials);
-    if let Some((kind, Mistake { detail, .. })) = mistake {
+    let finding = find_mistake(harness, check, &trials);
+    if let Some(Finding { kind, mistake }) = finding {
         // The mistake shows in the runs as a whole, so the first one stands for them.
         let first = &mut trials[0];
         first.result.failure = Some(external::Failure {
             kind: FailureKind::Error(kind),
             event: first.result.events,
             time: first.scenario.until,
-            detail: in_own_names(harness, detail),
+            detail: in_own_names(harness, mistake.detail),
             cause: None,
             explanation: None,
         });
@@ -126,9 +132,10 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
     if let Some(failed) = trials.iter().find(|trial| trial.result.failure.is_some()) {
         harness.investigate(failed, report);
     }
+    // A failure ends the test, so one in the report is from this check.
     if let Some(failure) = &mut report.failure {
-        let advice = match mistake {
-            Some((_, mistake)) => mistake.advice.to_owned(),
+        let advice = match finding {
+            Some(finding) => finding.mistake.advice.to_owned(),
             None => diagnose(harness, check, &failure.kind)?,
         };
         let advice = in_own_names(harness, &advice);
@@ -181,11 +188,13 @@ fn protocol_name(name: &str) -> String {
 
 /// Returns the advice for a check that failed with `kind`, although its runs showed no mistake.
 fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<String, String> {
-    // A wrong report soon causes a violation. Its pattern shows only in a complete run.
+    // An adapter that misreports its state soon causes a violation, which ends the run. Only a
+    // complete run shows the mistake, so repeat the runs with all violations ignored.
     if matches!(kind, FailureKind::Violation(_)) {
         let lenient = harness.clone().only(ShrinkTarget::DoesNotRecover);
         let trials = run_trials(&lenient, check)?;
-        if let Some((_, Mistake { detail, advice })) = find_mistake(&lenient, check, &trials) {
+        if let Some(finding) = find_mistake(&lenient, check, &trials) {
+            let Mistake { detail, advice } = finding.mistake;
             return Ok(format!("The check also found that {detail}. {advice}"));
         }
     }
@@ -210,12 +219,7 @@ fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {
     SEEDS.map(|seed| harness.trial(&with_seed(seed))).collect()
 }
 
-/// Looks for a specific mistake in the runs of a check.
-fn find_mistake(
-    harness: &Harness,
-    check: &Check,
-    trials: &[Trial],
-) -> Option<(NodeErrorKind, Mistake)> {
+fn find_mistake(harness: &Harness, check: &Check, trials: &[Trial]) -> Option<Finding> {
     // A run that ended early cannot show that something never happens.
     let has_ended_early = |trial: &Trial| {
         let failure = trial.result.failure.as_ref();
@@ -228,10 +232,16 @@ fn find_mistake(
     }
 
     if let Some(mistake) = (check.inspect)(trials, &harness.implementation.capabilities()) {
-        return Some((NodeErrorKind::Adapter, mistake));
+        return Some(Finding {
+            kind: NodeErrorKind::Adapter,
+            mistake,
+        });
     }
     if check.repeats && harness.nondeterminism(&trials[0]).is_some() {
-        return Some((NodeErrorKind::Nondeterminism, NONDETERMINISM));
+        return Some(Finding {
+            kind: NodeErrorKind::Nondeterminism,
+            mistake: NONDETERMINISM,
+        });
     }
     None
 }

@@ -5,10 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::Harness;
 
-/// The largest value of `RAFTWORKS_THREADS`.
 const MAX_THREADS: usize = 1024;
 
-/// Returns `harness` with the settings from the environment.
 pub(super) fn apply(harness: Harness) -> Result<Harness, String> {
     apply_variables(harness, |name| std::env::var(name).ok())
 }
@@ -71,8 +69,8 @@ pub(super) fn default_output_dir() -> PathBuf {
 }
 
 fn output_dir_of(program: &Path) -> PathBuf {
-    // Cargo writes `CACHEDIR.TAG` only into a directory that it has created itself, so look for its
-    // other file too.
+    // Either file marks a target directory. `CACHEDIR.TAG` alone is not enough, because Cargo writes
+    // it only into a directory that it has created itself.
     let target = [".rustc_info.json", "CACHEDIR.TAG"]
         .into_iter()
         .find_map(|file| {

@@ -24,9 +24,9 @@ use crate::{Hang, determinism, watchdog};
 
 /// The number of steps above which a search looks for a failure that shrinks further.
 const SHORT_SCENARIO_STEPS: usize = 10;
-/// The number of seeds in which a search looks for such a failure.
+/// The number of later seeds among which to look for a failure that shrinks further.
 const EXTRA_SEEDS: u64 = 2_000;
-/// The number of further failures that it shrinks.
+/// The maximum number of failures from those seeds that are shrunk.
 const EXTRA_FAILURES: usize = 3;
 /// The default time limit of shrinking.
 const SHRINK_TIME: Duration = Duration::from_secs(30);
@@ -41,14 +41,12 @@ const ORDERED_SEEDS: u64 = 20;
 /// The maximum length of a file's name, without its number and extension.
 const MAX_STEM_BYTES: usize = 120;
 
-/// The smallest scenario that a shrinker has found so far.
 struct Smallest {
     scenario: Arc<Scenario>,
-    /// Whether the shrinker has finished.
+    /// False while the shrinker is running, and if it ran out of time or runs.
     is_minimal: bool,
 }
 
-/// The result of shrinking.
 struct Shrunk {
     /// The run of the smallest scenario.
     trial: Trial,
@@ -87,11 +85,11 @@ impl Harness {
         let replay = self.pool.run_one(move || {
             watchdog::interrupt_at(&hang);
             let trial = run();
-            (trial, watchdog::is_interrupted())
+            watchdog::is_interrupted().then_some(trial)
         });
 
         // A nondeterministic library may end before that call, or hang in another one.
-        let Ok((mut trial, true)) = replay else {
+        let Ok(Some(mut trial)) = replay else {
             return Err(error);
         };
 
@@ -142,31 +140,44 @@ impl Harness {
         let can_shrink = failure.nondeterminism.is_none()
             && self.shrink_runs > 0
             && first.kind.shrink_target().is_some();
-        let mut unshrunk_files = Vec::new();
-        let mut shrunk = None;
-        if can_shrink {
-            unshrunk_files = self.save_unshrunk(failure.clone(), trial);
-            shrunk = self.focused_on(&first.kind).shortest(trial, first, report);
+        if !can_shrink {
+            self.save_and_report(failure, trial, &[], report);
+            return;
         }
 
-        let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
-        if let Some(shrunk) = &shrunk {
-            failure = Failure::new(shown, shown.result.failure.as_ref().unwrap_or(first));
-            failure.seed = trial.result.seed;
-            failure.original_steps = Some(shrunk.original_steps);
-            failure.needs_disorder = self
-                .focused_on(&first.kind)
-                .needs_disorder(shown, &first.kind);
-        }
+        let unshrunk_files = self.save_unshrunk(failure.clone(), trial);
+        let focused = self.focused_on(&first.kind);
+        let Some(shrunk) = focused.shortest(trial, first, report) else {
+            self.save_and_report(failure, trial, &unshrunk_files, report);
+            return;
+        };
 
-        // The finding matters more than its files, so a failed write is only a note.
+        let shown = &shrunk.trial;
+        let shrunk_failure = Failure {
+            seed: trial.result.seed,
+            original_steps: Some(shrunk.original_steps),
+            needs_disorder: focused.needs_disorder(shown, &first.kind),
+            ..Failure::new(shown, shown.result.failure.as_ref().unwrap_or(first))
+        };
+        self.save_and_report(shrunk_failure, shown, &unshrunk_files, report);
+    }
+
+    /// Makes `failure` that of `report`. Once its files are written, deletes the `superseded` ones.
+    fn save_and_report(
+        &self,
+        mut failure: Failure,
+        trial: &Trial,
+        superseded: &[PathBuf],
+        report: &mut Report,
+    ) {
         if failure.kind != FailureKind::Unsupported {
-            match self.save(&mut failure, shown.recording.as_ref(), "") {
+            match self.save(&mut failure, trial.recording.as_ref(), "") {
                 Ok(()) => {
-                    for path in unshrunk_files {
+                    for path in superseded {
                         _ = std::fs::remove_file(path);
                     }
                 }
+                // The finding matters more than its files, so a failed write is only a note.
                 Err(note) => report.notes.push(note),
             }
         }
@@ -175,7 +186,7 @@ impl Harness {
 
     /// Saves `failure` in case the test is killed while it shrinks, and returns the files' paths.
     fn save_unshrunk(&self, mut failure: Failure, trial: &Trial) -> Vec<PathBuf> {
-        // An error shows again in the final write.
+        // An error is left for the final write to report.
         _ = self.save(&mut failure, trial.recording.as_ref(), " unshrunk");
         failure
             .scenario_path
@@ -229,7 +240,7 @@ impl Harness {
 
         let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
         // A scenario that the user gave must not be replaced by a random one.
-        let is_search = report.first_seed.is_some();
+        let is_search = report.is_search();
         for _ in 0..EXTRA_FAILURES {
             // If shrinking ran out of time, it would do so for the next failure too.
             let is_stuck = best.is_minimal && best.steps() > SHORT_SCENARIO_STEPS;
@@ -314,7 +325,6 @@ impl Harness {
         })
     }
 
-    /// Returns the smallest scenario found that reproduces `target`.
     fn minimize(
         &self,
         scenario: &Arc<Scenario>,
@@ -386,7 +396,7 @@ impl Harness {
             }
         }
 
-        // An unfinished search may leave steps after the failure, which no run reaches.
+        // An unfinished shrinker may leave steps after the failure, which no run reaches.
         if !shrinker.is_done() {
             shrinker.truncate();
             publish(shrinker.best(), false);

@@ -47,20 +47,23 @@ const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 #[must_use]
 pub struct Harness {
     pub(crate) implementation: External,
+    /// The known failures, which do not fail a test.
     pub(crate) filter: Filter,
     pub(crate) pool: Pool,
+    /// If neither this nor `time_limit` is set, a search uses the defaults for both.
     pub(crate) seeds: Option<Range<u64>>,
     pub(crate) time_limit: Option<Duration>,
     pub(crate) shrink_runs: u64,
     pub(crate) shrink_time_limit: Option<Duration>,
     pub(crate) output_dir: Option<PathBuf>,
+    /// See [`Harness::run_command`]. If it is set, advice names options of the command line and
+    /// fields of the process protocol instead of the Rust API.
     pub(crate) run_command: Option<String>,
     on_broken_rule: OnBrokenRule,
     wording: &'static dyn Wording,
     stop: Arc<AtomicBool>,
 }
 
-/// The purpose of a search through seeds.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SearchGoal {
     /// Find one failure, and investigate it.
@@ -214,8 +217,8 @@ impl Harness {
         self
     }
 
-    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that
-    /// ends so before 200 seeds, or within the range of [`seeds`](Harness::seeds), is inconclusive.
+    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that is
+    /// stopped before 200 seeds, or within the range of [`seeds`](Harness::seeds), is inconclusive.
     pub fn stop_flag(mut self, flag: Arc<AtomicBool>) -> Harness {
         self.stop = flag;
         self
@@ -306,7 +309,8 @@ impl Harness {
         let searched = self.pool.run(seeds, run, |_, (result, trial)| {
             report.add(&result);
 
-            // The first failure may only be a broken rule. It is kept until a worse one replaces it.
+            // A broken rule does not end a search for harm. Keep the first one, until a failure
+            // that does end the search replaces it.
             let mut is_final = false;
             if goal == SearchGoal::FindFailure
                 && let Some(failure) = &result.failure

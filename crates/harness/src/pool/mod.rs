@@ -147,7 +147,7 @@ fn deliver_in_order<J: Clone + Send + 'static, R: Send + 'static>(
             }
         }
 
-        // A result that is early waits in `finished` until all before it have been delivered.
+        // A result waits in `finished` until those of all earlier jobs have been delivered.
         while let Some(next) = finished.remove(&next_position) {
             next_position += 1;
             let (job, result) = next?;

@@ -33,6 +33,7 @@ pub struct Workers<J, R> {
     results: Receiver<(J, thread::Result<R>)>,
     /// The number of submitted jobs that have been neither reported nor canceled.
     pending: usize,
+    /// The time of the latest check for hung threads.
     polled_at: Instant,
 }
 
@@ -135,6 +136,7 @@ impl<J: Clone + Send + 'static, R: Send + 'static> Workers<J, R> {
             match self.results.recv_timeout(POLL_INTERVAL) {
                 Ok((job, Ok(result))) => return Ok((job, result)),
                 Ok((_, Err(payload))) => panic::resume_unwind(payload),
+                // A timeout. The channel stays connected, because `self.work` holds its sender.
                 Err(_) => {}
             }
         }

@@ -46,9 +46,38 @@ pub(super) struct Connection {
     nodes: u64,
     /// The dropped nodes that the process has not been told about.
     dropped: Vec<u64>,
+    /// The error that ended the process. Every later call returns it.
     error: Option<NodeError>,
-    /// The signal that ended the process, if it crashed on the latest request.
-    crash: Option<&'static str>,
+}
+
+/// The failure of a call, after which the process has ended.
+pub(super) struct CallError {
+    pub(super) error: NodeError,
+    /// The name of the signal, if this call's own request crashed the process.
+    crash_signal: Option<&'static str>,
+}
+
+impl CallError {
+    /// Returns the error for the node that made the call. A crash counts as a panic of that node:
+    /// like an exception, it is the same whenever the run is repeated.
+    pub(super) fn into_node_error(self) -> NodeError {
+        match self.crash_signal {
+            Some(signal) => {
+                let message = format!("the program crashed with {signal}");
+                NodeError::new(NodeErrorKind::Panic, message)
+            }
+            None => self.error,
+        }
+    }
+}
+
+impl From<NodeError> for CallError {
+    fn from(error: NodeError) -> CallError {
+        CallError {
+            error,
+            crash_signal: None,
+        }
+    }
 }
 
 impl Connection {
@@ -67,7 +96,7 @@ impl Connection {
         let timeout = command.reply_timeout.saturating_mul(HANDSHAKE_FACTOR);
         let hello = connection
             .exchange(&Request::hello(), timeout, wire::hello)
-            .map_err(|error| StartError::Handshake(error.message))?;
+            .map_err(|failure| StartError::Handshake(failure.error.message))?;
         if hello.api == api {
             return Ok((connection, hello));
         }
@@ -107,7 +136,6 @@ impl Connection {
             nodes: 0,
             dropped: Vec::new(),
             error: None,
-            crash: None,
         })
     }
 
@@ -126,24 +154,17 @@ impl Connection {
         self.error.is_some()
     }
 
-    /// Returns the error for the node whose request has just crashed the process, if one has. Like
-    /// an exception, it is the same whenever the run is repeated.
-    pub(super) fn take_crash(&mut self) -> Option<NodeError> {
-        let message = format!("the program crashed with {}", self.crash.take()?);
-        Some(NodeError::new(NodeErrorKind::Panic, message))
-    }
-
     /// Sends `request` and decodes its reply. Any error ends the process.
     pub(super) fn call<T>(
         &mut self,
         request: &impl Serialize,
         decode: impl FnOnce(Object<'_>) -> Result<T, String>,
-    ) -> Result<T, NodeError> {
+    ) -> Result<T, CallError> {
         let timeout = self.command.reply_timeout;
         for node in std::mem::take(&mut self.dropped) {
-            // A crash here is not caused by `request`.
+            // A crash here is not caused by `request`, so its signal is left out.
             self.exchange(&Request::drop(node), timeout, |_| Ok(()))
-                .inspect_err(|_| self.crash = None)?;
+                .map_err(|failure| failure.error)?;
         }
         self.exchange(request, timeout, decode)
     }
@@ -153,9 +174,9 @@ impl Connection {
         request: &impl Serialize,
         timeout: Duration,
         decode: impl FnOnce(Object<'_>) -> Result<T, String>,
-    ) -> Result<T, NodeError> {
+    ) -> Result<T, CallError> {
         if let Some(error) = &self.error {
-            return Err(error.clone());
+            return Err(error.clone().into());
         }
 
         self.seq += 1;
@@ -169,12 +190,12 @@ impl Connection {
         let line = self
             .receive(timeout)
             .map_err(|problem| self.fail(&problem, &input, b""))?;
-        let result = if line.ends_with(b"\n") {
-            wire::reply(&line, self.seq).and_then(decode)
-        } else {
-            Err(self.explain_unfinished(&line))
-        };
-        result.map_err(|problem| self.fail(&problem, &input, &line))
+        if !line.ends_with(b"\n") {
+            return Err(self.fail_unfinished(&input, &line));
+        }
+        wire::reply(&line, self.seq)
+            .and_then(decode)
+            .map_err(|problem| self.fail(&problem, &input, &line).into())
     }
 
     /// Waits for the next line, which is unfinished if it is too long or the output has ended.
@@ -204,22 +225,26 @@ impl Connection {
         ))
     }
 
-    /// Explains why `line` has no line break, and remembers a crash for
-    /// [`take_crash`](Self::take_crash).
-    fn explain_unfinished(&mut self, line: &[u8]) -> String {
+    /// Like [`fail`](Self::fail), for a `line` that has no line break.
+    fn fail_unfinished(&mut self, input: &str, line: &[u8]) -> CallError {
         if line.len() >= MAX_REPLY_BYTES {
-            return format!("wrote a line of more than {} MiB", MAX_REPLY_BYTES / MIB);
+            let problem = format!("wrote a line of more than {} MiB", MAX_REPLY_BYTES / MIB);
+            return self.fail(&problem, input, line).into();
         }
 
         let status = self.tree.wait(EXIT_TIMEOUT);
-        self.crash = status.and_then(crash_signal);
-        match status {
+        let problem = match status {
             Some(status) => format!("exited without replying ({status})"),
             None => "closed its standard output".to_owned(),
+        };
+        CallError {
+            error: self.fail(&problem, input, line),
+            crash_signal: status.and_then(crash_signal),
         }
     }
 
-    /// Ends the process and returns the error. `problem` continues "the program".
+    /// Ends the process and returns the error. `problem` completes a sentence that starts with "the
+    /// program".
     fn fail(&mut self, problem: &str, input: &str, output: &[u8]) -> NodeError {
         self.tree.kill();
 
@@ -284,7 +309,7 @@ fn relay(
 ) {
     let mut stdout = BufReader::new(stdout);
     for input in inputs {
-        // After an error, the output still shows best what has happened to the process.
+        // If the write fails, the process's remaining output or its exit status says why.
         let _ = stdin.write_all(input.as_bytes());
 
         let mut line = Vec::new();

@@ -57,6 +57,7 @@ impl HandlerProcess {
     pub fn call(&mut self, fields: &impl Serialize) -> Result<String, NodeError> {
         self.connection
             .call(&Call { fields }, |reply| Ok(reply.to_json()))
+            .map_err(|failure| failure.error)
     }
 
     /// Tells the process to forget `node`, before the next call.

@@ -10,7 +10,7 @@ use raftworks_sim::external::{
 };
 
 use super::ProgramCommand;
-use super::connection::Connection;
+use super::connection::{CallError, Connection};
 use super::wire::{self, Api, Hello, Request};
 use crate::sync::lock;
 
@@ -30,8 +30,28 @@ type SharedConnection = Arc<Mutex<Connection>>;
 pub struct Program {
     command: ProgramCommand,
     hello: Hello,
-    /// The processes and the threads that last used them, or `None` if each node has its own.
-    pool: Option<Mutex<Vec<(ThreadId, SharedConnection)>>>,
+    /// The processes that nodes share, or `None` if each node has its own.
+    pool: Option<Mutex<Vec<PooledProcess>>>,
+}
+
+struct PooledProcess {
+    connection: SharedConnection,
+    /// The thread that last took the process from the pool.
+    user: ThreadId,
+}
+
+impl PooledProcess {
+    fn for_current_thread(connection: SharedConnection) -> PooledProcess {
+        PooledProcess {
+            connection,
+            user: thread::current().id(),
+        }
+    }
+
+    fn has_nodes(&self) -> bool {
+        // Each node holds a reference to its process, in addition to that of the pool.
+        Arc::strong_count(&self.connection) > 1
+    }
 }
 
 impl ProgramCommand {
@@ -43,7 +63,7 @@ impl ProgramCommand {
     /// handler API.
     pub fn start(self) -> Result<Program, NodeError> {
         let (connection, hello) = Connection::open(&self, Api::Node)?;
-        let first = (thread::current().id(), Arc::new(Mutex::new(connection)));
+        let first = PooledProcess::for_current_thread(Arc::new(Mutex::new(connection)));
         Ok(Program {
             command: self,
             hello,
@@ -64,7 +84,7 @@ impl Program {
 
         // The pool is not locked during the handshake, which can take long.
         let connection = self.open()?;
-        lock(pool).push((thread::current().id(), Arc::clone(&connection)));
+        lock(pool).push(PooledProcess::for_current_thread(Arc::clone(&connection)));
         Ok(connection)
     }
 
@@ -83,25 +103,22 @@ impl Program {
 }
 
 /// Returns the current thread's process, or else takes over one that has no nodes.
-fn reuse(pool: &mut Vec<(ThreadId, SharedConnection)>) -> Option<SharedConnection> {
+/// Removes failed processes from the pool first.
+fn reuse(pool: &mut Vec<PooledProcess>) -> Option<SharedConnection> {
     let thread = thread::current().id();
-    // Each node holds a reference to its process, in addition to that of the pool.
-    let is_idle = |connection: &SharedConnection| Arc::strong_count(connection) == 1;
 
     // Do not lock a process that another thread is using, because it may be hanging.
-    pool.retain(|(user, connection)| {
-        let is_used_elsewhere = *user != thread && !is_idle(connection);
-        is_used_elsewhere || !lock(connection).has_failed()
+    pool.retain(|process| {
+        let is_used_elsewhere = process.user != thread && process.has_nodes();
+        is_used_elsewhere || !lock(&process.connection).has_failed()
     });
 
-    let index = match pool.iter().position(|(user, _)| *user == thread) {
+    let index = match pool.iter().position(|process| process.user == thread) {
         Some(own) => own,
-        None => pool
-            .iter()
-            .position(|(_, connection)| is_idle(connection))?,
+        None => pool.iter().position(|process| !process.has_nodes())?,
     };
-    pool[index].0 = thread;
-    Some(Arc::clone(&pool[index].1))
+    pool[index].user = thread;
+    Some(Arc::clone(&pool[index].connection))
 }
 
 impl fmt::Debug for Program {
@@ -155,6 +172,7 @@ struct RemoteNode {
     connection: SharedConnection,
     number: u64,
     capabilities: Capabilities,
+    /// The status that the node last reported.
     status: Status,
 }
 
@@ -164,11 +182,12 @@ impl RemoteNode {
         let mut connection = lock(&self.connection);
         let mut result = connection
             .call(request, decode)
-            .map_err(|error| connection.take_crash().unwrap_or(error))??;
+            .map_err(CallError::into_node_error)??;
 
-        // Programs may repeat their status in every reply, which would only fill the tapes.
-        result.status.take_if(|status| *status == self.status);
-        if let Some(status) = &result.status {
+        // Programs may repeat their status in every reply, which is not worth recording.
+        if result.status.as_ref() == Some(&self.status) {
+            result.status = None;
+        } else if let Some(status) = &result.status {
             self.status.clone_from(status);
         }
         Ok(result)
@@ -181,6 +200,7 @@ impl Node for RemoteNode {
     }
 
     fn stacks(&mut self) -> Vec<String> {
+        // Stacks only add detail to a report, so an error just leaves them out.
         let request = Request::stacks(self.number);
         lock(&self.connection)
             .call(&request, wire::stack)

@@ -13,7 +13,8 @@ use crate::sync::lock;
 
 /// The number of lines that are kept.
 const KEPT_LINES: usize = 40;
-/// The number of those that come from the start of a longer output, where Go names a fatal error.
+/// The number of lines that are kept from the start of the output for one input, if that output is
+/// too long. Go names a fatal error there, before the stacks.
 const FIRST_LINES: usize = 5;
 /// The length at which a line is split.
 const MAX_LINE_BYTES: u64 = 4_096;
@@ -88,9 +89,9 @@ impl Shared {
     /// Adds `line` to the tail, in place of another line if the tail is full.
     fn keep(&self, line: String) {
         let mut lines = lock(&self.lines);
-        let are_all_recent = self.recent_lines.fetch_add(1, Ordering::Relaxed) >= KEPT_LINES;
+        let earlier_recent_lines = self.recent_lines.fetch_add(1, Ordering::Relaxed);
         if lines.len() == KEPT_LINES {
-            if are_all_recent {
+            if earlier_recent_lines >= KEPT_LINES {
                 // The output since the last input does not fit. Keep its start, and mark the gap.
                 lines.remove(FIRST_LINES);
                 "…".clone_into(&mut lines[FIRST_LINES]);

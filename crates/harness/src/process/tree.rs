@@ -50,6 +50,7 @@ impl ProcessTree {
         use std::io::Write as _;
         use std::os::unix::process::CommandExt as _;
 
+        // The first `read` receives the ID of the group, and the second waits for the pipe to end.
         const GUARD: &str = r#"read group || exit; read end; kill -s KILL -- "-$group""#;
         let mut shell = Command::new("/bin/sh");
         shell

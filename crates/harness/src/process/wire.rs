@@ -69,6 +69,7 @@ pub(super) struct Request<'a> {
     now_us: Option<u64>,
 }
 
+/// The kinds of input, which `docs/protocol.md` specifies.
 #[derive(Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 enum Body<'a> {
@@ -338,8 +339,10 @@ pub(super) struct Hello {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "snake_case", variant_identifier)]
 pub(super) enum Api {
+    /// The inputs of a [`RaftNode`](crate::RaftNode).
     #[default]
     Node,
+    /// The calls of `raftworks test`. See [`HandlerProcess`](crate::HandlerProcess).
     Handlers,
 }
 
@@ -357,22 +360,26 @@ pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
 
     let name: String = reply.required("name")?;
     let version: String = reply.optional("version")?.unwrap_or_default();
-    let mut hello = Hello {
-        name: format!("{name} {version}").trim().to_owned(),
-        api: reply.optional("api")?.unwrap_or_default(),
-        capabilities: Capabilities::default(),
-        language: None,
-        source: None,
-    };
+    let full_name = format!("{name} {version}").trim().to_owned();
+    let api: Api = reply.optional("api")?.unwrap_or_default();
 
     // The fields of the other API are left in the reply, and so rejected as unknown.
-    match hello.api {
-        Api::Node => hello.capabilities = reply.optional("capabilities")?.unwrap_or_default(),
-        Api::Handlers => {
-            hello.language = reply.optional("language")?;
-            hello.source = reply.optional("source")?;
-        }
-    }
+    let hello = match api {
+        Api::Node => Hello {
+            name: full_name,
+            api,
+            capabilities: reply.optional("capabilities")?.unwrap_or_default(),
+            language: None,
+            source: None,
+        },
+        Api::Handlers => Hello {
+            name: full_name,
+            api,
+            capabilities: Capabilities::default(),
+            language: reply.optional("language")?,
+            source: reply.optional("source")?,
+        },
+    };
     reply.finish()?;
 
     check_name(&name, &version)?;
@@ -482,6 +489,7 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
             info: if capabilities.reports_messages {
                 object.required("info")?
             } else {
+                // `info` must be absent, so this is an error or `MessageInfo::Other`.
                 object
                     .declared("info", ("reports_messages", false))?
                     .unwrap_or_default()
@@ -532,9 +540,8 @@ fn entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
         (None, None) => EntryKind::Noop,
         (Some(command), None) => EntryKind::Command(command),
         // A program that changes its members on apply may send just `"membership":{}`.
-        (None, members) => {
-            EntryKind::Membership(members.filter(|members| !members.voters.is_empty()))
-        }
+        (None, Some(members)) if members.voters.is_empty() => EntryKind::Membership(None),
+        (None, Some(members)) => EntryKind::Membership(Some(members)),
         (Some(_), Some(_)) => {
             let field = format!("{}command", object.path);
             return Err(invalid(&field, "a membership entry has no command"));

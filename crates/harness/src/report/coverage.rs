@@ -10,18 +10,32 @@ use raftworks_sim::external::MembershipModel;
 
 use super::{Report, Unchecked};
 use crate::layout::write_wrapped;
-use crate::tally::counted;
+use crate::tally::{Gap, counted};
 use crate::trial::needs_state_machines;
 
-/// A safety property, or `None` for liveness.
-type Check = Option<Property>;
+#[derive(Clone, Copy)]
+enum Check {
+    Safety(Property),
+    Liveness,
+}
 
-const LIVENESS: Check = None;
+impl Check {
+    fn name(self) -> &'static str {
+        match self {
+            Check::Safety(property) => property.name(),
+            Check::Liveness => liveness::NAME,
+        }
+    }
+
+    fn is_message_rule(self) -> bool {
+        matches!(self, Check::Safety(property) if MESSAGE_RULES.contains(&property))
+    }
+}
 
 /// The guarantees that a search must check if the implementation replicates commands.
 const REPLICATION_GUARANTEES: [Check; 2] = [
-    Some(Property::StateMachineSafety),
-    Some(Property::Linearizability),
+    Check::Safety(Property::StateMachineSafety),
+    Check::Safety(Property::Linearizability),
 ];
 
 /// The rules that need certain fields of the messages.
@@ -38,15 +52,12 @@ const ENOUGH_SEEDS: u64 = 10;
 /// The number of seeds that are sure to use each declared feature.
 const FEATURE_SEEDS: u64 = 50;
 
-/// The name of a check that no run made, and the number of seeds from which that is no accident.
-type Gap = (&'static str, u64);
-
 impl Report {
     /// Returns the name of each property that was evaluated at least once.
     pub fn checked(&self) -> Vec<&'static str> {
         all_checks()
             .filter(|&check| self.is_checked(check))
-            .map(name)
+            .map(Check::name)
             .collect()
     }
 
@@ -54,7 +65,7 @@ impl Report {
     pub fn violated(&self) -> Vec<&'static str> {
         all_checks()
             .filter(|&check| self.is_violated(check))
-            .map(name)
+            .map(Check::name)
             .collect()
     }
 
@@ -73,7 +84,7 @@ impl Report {
 
         checks
             .filter(|&check| !self.is_checked(check))
-            .map(|check| (name(check), self.reason_not_checked(check)))
+            .map(|check| (check.name(), self.reason_not_checked(check)))
             .chain(features)
             .map(|(name, reason)| (name, self.wording.unchecked(reason)))
             .collect()
@@ -83,7 +94,10 @@ impl Report {
     fn available_checks(&self) -> impl Iterator<Item = Check> {
         all_checks()
             .filter(|&check| self.missing_requirement(check) != Some(Requirement::Core))
-            .filter(|check| check.is_none_or(|property| self.wording.can_check(property)))
+            .filter(|&check| match check {
+                Check::Safety(property) => self.wording.can_check(property),
+                Check::Liveness => true,
+            })
     }
 
     /// Returns the names of the guarantees that no run checked, although they apply and were not
@@ -92,22 +106,25 @@ impl Report {
         self.tally.never_checked.names(self.seeds())
     }
 
-    /// Returns those guarantees for a part of a search, each with the number of seeds from which it
-    /// counts. A shorter search may miss it by chance.
+    /// Returns the guarantees that apply, and that the runs of this report have not checked. Other
+    /// parts of the same search may still close these gaps.
     pub(super) fn guarantee_gaps(&self) -> Vec<Gap> {
-        let mut guarantees = vec![LIVENESS];
+        let mut guarantees = vec![Check::Liveness];
         if !self.capabilities.elections_only {
             guarantees.extend(REPLICATION_GUARANTEES);
         }
         guarantees.retain(|&check| !self.is_checked(check) && !self.is_turned_off(check));
 
-        let features = self
-            .unused_features()
-            .into_iter()
-            .map(|(name, _)| (name, FEATURE_SEEDS));
+        let features = self.unused_features().into_iter().map(|(name, _)| Gap {
+            name,
+            min_seeds: FEATURE_SEEDS,
+        });
         guarantees
             .into_iter()
-            .map(|check| (name(check), 0))
+            .map(|check| Gap {
+                name: check.name(),
+                min_seeds: 0,
+            })
             .chain(features)
             .collect()
     }
@@ -118,7 +135,8 @@ impl Report {
         let shows_changes =
             declared.membership != MembershipModel::Fixed && declared.reports_status;
         let lacks = |effect| self.coverage.get("effect", effect, "") == Some(0);
-        let needs = |guarantee| !declared.elections_only && !self.is_turned_off(Some(guarantee));
+        let needs =
+            |guarantee| !declared.elections_only && !self.is_turned_off(Check::Safety(guarantee));
 
         let mut unused = Vec::new();
         if needs(Property::Linearizability) && declared.reads && lacks("read-answered") {
@@ -148,7 +166,7 @@ impl Report {
     }
 
     fn description_gap(&self, check: Check) -> Option<Gap> {
-        // The last line mentions an election-only test once, and does not count its checks.
+        // The summary of an election-only test has a caveat instead of counting these checks.
         if self.reason_not_checked(check) == Unchecked::ElectionsOnly {
             return None;
         }
@@ -161,10 +179,13 @@ impl Report {
                 | Requirement::Progress,
             ) => 0,
             // A field that is not described turns a check off too.
-            None if MESSAGE_RULES.contains(&check?) && !self.is_checked(check) => ENOUGH_SEEDS,
+            None if check.is_message_rule() && !self.is_checked(check) => ENOUGH_SEEDS,
             _ => return None,
         };
-        Some((name(check), min_seeds))
+        Some(Gap {
+            name: check.name(),
+            min_seeds,
+        })
     }
 
     pub(super) fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -237,13 +258,13 @@ impl Report {
         if self
             .filter
             .only
-            .is_some_and(|only| only.name() != name(check))
+            .is_some_and(|only| only.name() != check.name())
         {
             return true;
         }
         self.excluded_patterns().any(|pattern| match check {
-            Some(_) => Property::from_name(pattern) == check,
-            None => pattern.eq_ignore_ascii_case(liveness::NAME),
+            Check::Safety(property) => Property::from_name(pattern) == Some(property),
+            Check::Liveness => pattern.eq_ignore_ascii_case(liveness::NAME),
         })
     }
 
@@ -253,25 +274,26 @@ impl Report {
             .iter()
             .chain(&self.ignored)
             .map(|count| &count.kind);
-        let Some(property) = check else {
+        let Check::Safety(property) = check else {
             return kinds.any(|kind| *kind == FailureKind::Liveness);
         };
-        // A violation that the scenario expects is no failure, and a hang is no violation.
+        // Neither source is complete. For example, a violation that the scenario expects is not
+        // among the failures.
         self.violated.contains(&property) || kinds.any(|kind| kind.property() == Some(property))
     }
 
     fn is_checked(&self, check: Check) -> bool {
         let is_exercised = match check {
-            Some(property) => self.evaluations(property) > 0,
-            None => self.checked_liveness,
+            Check::Safety(property) => self.evaluations(property) > 0,
+            Check::Liveness => self.checked_liveness,
         };
         self.is_violated(check) || (is_exercised && self.missing_requirement(check).is_none())
     }
 
     fn missing_requirement(&self, check: Check) -> Option<Requirement> {
         match check {
-            Some(property) => Requirement::missing_for(property, &self.capabilities),
-            None => Requirement::missing_for_liveness(&self.capabilities),
+            Check::Safety(property) => Requirement::missing_for(property, &self.capabilities),
+            Check::Liveness => Requirement::missing_for_liveness(&self.capabilities),
         }
     }
 
@@ -284,33 +306,36 @@ impl Report {
     }
 
     fn reason_not_exercised(&self, check: Check) -> Unchecked {
-        if self.runs_misled > 0 && check.is_none_or(needs_state_machines) {
+        let can_be_misled = match check {
+            Check::Safety(property) => needs_state_machines(property),
+            Check::Liveness => true,
+        };
+        if self.runs_misled > 0 && can_be_misled {
             return Unchecked::Misled;
         }
 
         let lacks_votes = self.evaluations(Property::OneVotePerTerm) == 0;
         match check {
-            None if !self.excused.is_empty() => Unchecked::RecoveryWaived,
-            Some(
+            Check::Liveness if !self.excused.is_empty() => Unchecked::RecoveryWaived,
+            Check::Safety(
                 Property::OneVotePerTerm
                 | Property::VoteDurable
                 | Property::UpToDateVote
                 | Property::LeadershipQuorum,
             ) if lacks_votes => Unchecked::NoVote,
-            Some(Property::VoteDurable) => Unchecked::NoSavedVote,
-            Some(Property::ReadRules) => Unchecked::NoReadWithoutLease,
-            Some(_) if self.capabilities.elections_only => Unchecked::ElectionsOnly,
+            Check::Safety(Property::VoteDurable) => Unchecked::NoSavedVote,
+            Check::Safety(Property::ReadRules) => Unchecked::NoReadWithoutLease,
+            Check::Safety(_) if self.capabilities.elections_only => Unchecked::ElectionsOnly,
             _ => Unchecked::NotExercised,
         }
     }
 }
 
 fn all_checks() -> impl Iterator<Item = Check> {
-    PROPERTIES.map(Some).into_iter().chain([LIVENESS])
-}
-
-fn name(check: Check) -> &'static str {
-    check.map_or(liveness::NAME, Property::name)
+    PROPERTIES
+        .map(Check::Safety)
+        .into_iter()
+        .chain([Check::Liveness])
 }
 
 fn explain(excuse: Excuse) -> &'static str {

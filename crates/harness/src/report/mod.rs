@@ -1,4 +1,9 @@
-//! The result of a test. `text` formats it.
+//! The result of a test, which [`Report::add`] builds up run by run.
+//!
+//! - `text`: formats the report.
+//! - `coverage`: the checks that ran, and the reasons why the others did not.
+//! - `consequence`, `rules`: what each property protects, and what each rule assumes.
+//! - `wording`: the advice that depends on the reader.
 
 mod consequence;
 mod coverage;
@@ -44,6 +49,7 @@ pub struct Report {
     capabilities: Capabilities,
     /// The start of the seed range, if this is a search.
     pub(crate) first_seed: Option<u64>,
+    /// The totals from which the verdict follows.
     tally: Tally,
     pub(crate) quota: SeedQuota,
     /// The number of runs in which a broken rule kept the guarantees from being checked.
@@ -52,13 +58,16 @@ pub struct Report {
     runs_with_data_loss: u64,
     events: u64,
     pub(crate) elapsed: Duration,
+    /// Indexed by `Property as usize`.
     evaluations: [u64; PROPERTIES.len()],
     pub(crate) on_broken_rule: OnBrokenRule,
     /// The rules that were broken, apart from known failures.
     broken_rules: BTreeSet<Property>,
+    /// The violated properties. This includes `broken_rules`, and those that a scenario expects.
     violated: BTreeSet<Property>,
     checked_liveness: bool,
     coverage: Coverage,
+    /// Whether a run ended with other voters than it began with.
     changed_voters: bool,
     /// The number of runs that did not have to recover, by reason.
     excused: BTreeMap<Excuse, u64>,
@@ -67,7 +76,9 @@ pub struct Report {
     wording: &'static dyn Wording,
     /// The expectations of the latest run.
     expectations: ExpectationCounts,
+    /// The failures that count against the test.
     counts: Vec<FailureCount>,
+    /// The failures that `filter` has ignored or set aside.
     ignored: Vec<FailureCount>,
     /// The warnings, by the key of their cause.
     warnings: BTreeMap<String, Warning>,
@@ -77,7 +88,9 @@ pub struct Report {
     pub(crate) inconclusive_check: Option<&'static str>,
     pub(crate) notes: Vec<String>,
     pub(crate) run_command: Option<String>,
+    /// The one failure that is shown in full.
     pub(crate) failure: Option<Failure>,
+    /// The reason why the test could not run.
     pub(crate) error: Option<String>,
 }
 
@@ -244,7 +257,7 @@ impl Report {
         }
 
         // A single scenario need not cover what a search must.
-        if self.first_seed.is_none() {
+        if !self.is_search() {
             return self.tally.counts().verdict();
         }
         self.tally.verdict(self.quota)
@@ -372,6 +385,11 @@ impl Report {
         }
     }
 
+    /// Returns whether the runs are a range of seeds, as opposed to given scenarios.
+    pub(crate) fn is_search(&self) -> bool {
+        self.first_seed.is_some()
+    }
+
     /// Returns the tally of the latest run, whose checks must have been counted already.
     fn tally_of(&self, result: &SeedResult) -> Tally {
         let kind = result.failure.as_ref().map(|failure| &failure.kind);
@@ -438,8 +456,8 @@ impl Report {
 
         self.add_violations(result);
         self.add_warnings(result);
-        count(&mut self.counts, result.seed, result.failure.as_slice());
-        count(&mut self.ignored, result.seed, &result.ignored);
+        count_by_cause(&mut self.counts, result.seed, result.failure.as_slice());
+        count_by_cause(&mut self.ignored, result.seed, &result.ignored);
 
         // This comes last, because the tally's gaps follow from the totals above.
         self.tally.merge(&self.tally_of(result));
@@ -499,8 +517,7 @@ impl fmt::Debug for Report {
     }
 }
 
-/// Adds the `failures` of the run with `seed` to `counts`, by kind and cause.
-fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
+fn count_by_cause(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
         let is_same =
             |count: &&mut FailureCount| count.kind == failure.kind && count.cause == failure.cause;

@@ -65,14 +65,14 @@ impl Report {
             return error.clone();
         }
         if let Some(failure) = &self.failure
-            && self.first_seed.is_none()
+            && !self.is_search()
         {
             return failure.kind.name().to_owned() + self.tally.no_harm_suffix();
         }
         if let Some(check) = self.inconclusive_check {
             return format!("the check \"{check}\" did not finish");
         }
-        if self.first_seed.is_some() || self.tally.failing > 0 {
+        if self.is_search() || self.tally.failing > 0 {
             return self.tally.summary(self.quota);
         }
 
@@ -277,7 +277,7 @@ impl Report {
             write!(f, "Reproduce: {command}")?;
         } else {
             write!(f, "Reproduce: pass the scenario to `Harness::run_file`")?;
-            if self.first_seed.is_some() {
+            if self.is_search() {
                 let seed = failure.seed;
                 write!(f, ", or run this test with RAFTWORKS_SEEDS={seed}")?;
             }
@@ -294,7 +294,7 @@ impl Report {
                 failure.kind,
                 FailureKind::Panic(PanicOrigin::Location(_) | PanicOrigin::ApplyOrder)
             );
-        if !is_precise || self.first_seed.is_none() {
+        if !is_precise || !self.is_search() {
             return Ok(());
         }
 
@@ -410,6 +410,7 @@ fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         _ => writeln!(f, "\nScenario:")?,
     }
 
+    // Omit the settings that have their default values, except for the size of the cluster.
     let defaults = Scenario::default().to_string();
     let is_default = |line: &str| {
         !line.starts_with("servers") && defaults.lines().any(|default| default == line)

@@ -75,6 +75,7 @@ impl fmt::Display for Unchecked {
     }
 }
 
+/// The default wording, whose remedies are changes to the adapter.
 #[derive(Debug)]
 pub(crate) struct AdapterWording;
 
@@ -97,6 +98,7 @@ impl Wording for AdapterWording {
             Unchecked::UnusedReads | Unchecked::UnusedSnapshots | Unchecked::UnusedMembership => {
                 "Implement that, or remove the capability."
             }
+            // The other reasons have no remedy in the adapter.
             _ => return reason.to_string(),
         };
         format!("{reason} {remedy}")

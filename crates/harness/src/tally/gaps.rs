@@ -1,26 +1,36 @@
-//! Tracks the checks that no run of a search has made, across the records of its result files.
+//! Tracks the checks that no run of a search has made, even if the search ran in several parts.
 
 use serde::{Deserialize, Serialize};
 
-/// The names of such checks, each with the number of seeds from which it counts.
+/// A check that no run has made.
+pub(crate) struct Gap {
+    pub(crate) name: &'static str,
+    /// The size of the smallest search that reports the gap. A shorter one may miss the check by
+    /// chance.
+    pub(crate) min_seeds: u64,
+}
+
+/// The checks that no run has made.
+///
+/// Result files store each as a pair: its name, and the size of the smallest search that reports it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Gaps(Vec<(String, u64)>);
 
 impl Gaps {
-    pub(crate) fn new(gaps: &[(&str, u64)]) -> Gaps {
+    pub(crate) fn new(gaps: &[Gap]) -> Gaps {
         Gaps(
             gaps.iter()
-                .map(|&(name, seeds)| (name.to_owned(), seeds))
+                .map(|gap| (gap.name.to_owned(), gap.min_seeds))
                 .collect(),
         )
     }
 
-    /// Keeps only the gaps that further runs share.
+    /// Removes the gaps that the runs of `other` have closed.
     pub(super) fn intersect(&mut self, other: &Gaps) {
         self.0.retain(|gap| other.0.contains(gap));
     }
 
-    /// Returns the names that count in a search of this many `seeds`.
+    /// Returns the names of the checks that a search of this many `seeds` should have made.
     pub fn names(&self, seeds: u64) -> Vec<&str> {
         self.0
             .iter()

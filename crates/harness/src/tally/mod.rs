@@ -2,6 +2,9 @@
 //!
 //! Each run has a tally of its own, and tallies merge in any order. A search therefore has the same
 //! verdict whether it ran in one piece, was resumed, or was split across machines.
+//!
+//! *Harm* is the violation of a [guarantee](crate::PropertyClass::Guarantee), as opposed to a broken
+//! [rule](crate::PropertyClass::Rule).
 
 mod gaps;
 
@@ -10,6 +13,7 @@ use std::collections::BTreeSet;
 use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::gaps::Gap;
 pub use self::gaps::Gaps;
 use crate::layout::{shorten, wrap};
 
@@ -21,8 +25,8 @@ pub struct Tally {
     pub seeds: u64,
     /// The number of runs that failed.
     pub failing: u64,
-    /// Those runs by the key of their failure. The first is the one that the last line names: harm
-    /// comes before broken rules, and then the lowest seed decides.
+    /// The failing runs by the key of their failure. The first is the one that the last line names:
+    /// harm comes before broken rules, and then the lowest seed decides.
     pub failing_by_key: Vec<FailingRuns>,
     /// The number of runs that were inconclusive.
     pub inconclusive: u64,
@@ -38,13 +42,13 @@ pub struct Tally {
     pub harm: BTreeSet<String>,
     /// Whether a run had a failure that the user has excluded.
     pub known_failures: bool,
-    /// Whether such a failure showed harm.
+    /// Whether an excluded failure showed harm.
     pub known_harm: bool,
     /// The name of the only property that the search looks for, if no run exercised it.
     pub unexercised: Option<String>,
     /// The guarantees that the search must check, and that no run did.
     pub never_checked: Gaps,
-    /// The checks that were off for lack of a description.
+    /// The checks that were off because the adapter reports too little of its state or messages.
     pub checks_off: Gaps,
     /// Limits of the test that the last line of a pass must mention.
     pub caveats: BTreeSet<String>,

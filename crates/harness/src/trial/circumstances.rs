@@ -1,4 +1,9 @@
 //! Describes the input that caused a failure, and the values that the checker cannot name.
+//!
+//! A *suspect* is a server that took part in the failing event. If the cluster has not recovered, it
+//! is the first server that is running but silent. A *pause* is a stall of one of a server's threads.
+
+use std::fmt::Display;
 
 use raftworks_check::ViolationDetail;
 use raftworks_fuzz::external::{Cause, Failure, FailureKind};
@@ -15,7 +20,7 @@ const MAX_LISTED: usize = 3;
 
 /// The number of pauses of threads that are listed.
 const MAX_STALLS: usize = 5;
-/// The number of those that are reserved for servers that are not suspects.
+/// The number of listed pauses that are reserved for servers that are not suspects.
 const OTHER_STALLS: usize = 1;
 
 /// Returns sentences about `failure`, which has ended the run of `world`.
@@ -86,9 +91,9 @@ fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
     for stall in own.into_iter().chain(others) {
         let StalledThread { server, place, .. } = stall;
         let seconds = stall.time.0 as f64 / 1e6;
-        let ms = stall.duration_us.saturating_add(500) / 1_000;
+        let rounded_ms = stall.duration_us.saturating_add(500) / 1_000;
         sentences.push(format!(
-            "  at {seconds:.3} s on S{server} for {ms} ms {place}"
+            "  at {seconds:.3} s on S{server} for {rounded_ms} ms {place}"
         ));
     }
     sentences
@@ -179,6 +184,7 @@ fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> 
         _ => false,
     };
 
+    // Skip the voter's current life, in which it has cast the second vote.
     let voted_in_earlier_life = lives
         .iter()
         .rev()
@@ -192,6 +198,7 @@ fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> 
 /// A thread that waits for the disk can lose a race without any pause.
 fn overlapping_writes(life: &Life) -> Option<String> {
     let (last, earlier) = life.steps.split_last()?;
+    // Without a flush, the last step began no write.
     flush_token(last)?;
     let previous = earlier
         .iter()
@@ -216,7 +223,6 @@ fn overlapping_writes(life: &Life) -> Option<String> {
     ))
 }
 
-/// Returns the token of the last flush that `step` requested, if any.
 fn flush_token(step: &TapeStep) -> Option<u64> {
     outputs(step).iter().rev().find_map(|output| match output {
         Output::Flush(token) => Some(*token),
@@ -224,21 +230,72 @@ fn flush_token(step: &TapeStep) -> Option<u64> {
     })
 }
 
-/// Formats the fields of `info` under the program's own name for the message. It omits those that
-/// the program may lack: the Go lab's driver computes `match_index`, and gives 0 for an unread field.
+/// Formats the fields of `info` under the program's own name for the message.
 fn named(name: String, info: &MessageInfo) -> String {
-    let text = format!("{info:?}");
-    let fields = text.split(['{', ',', '}']).skip(1).map(str::trim);
-    let is_known = |field: &&str| match field.split_once(": ") {
-        None | Some(("match_index", _)) => false,
-        Some((key, value)) => value != "0" || key == "entries" || key.starts_with("prev_log"),
-    };
-
-    let known = fields.filter(is_known).collect::<Vec<_>>().join(", ");
-    if known.is_empty() {
+    let fields: Vec<String> = known_fields(info).into_iter().flatten().collect();
+    if fields.is_empty() {
         return name;
     }
-    format!("{name} {{ {known} }}")
+    format!("{name} {{ {} }}", fields.join(", "))
+}
+
+/// Formats each field of `info`, or gives `None` if the program's own message may lack it.
+///
+/// The Go lab's driver gives 0 for a field that it cannot read. It also computes `match_index`
+/// itself, so that field is never listed.
+fn known_fields(info: &MessageInfo) -> Vec<Option<String>> {
+    let always = |name: &str, value: &dyn Display| Some(format!("{name}: {value}"));
+    let nonzero = |name: &str, value: u64| (value != 0).then(|| format!("{name}: {value}"));
+
+    match *info {
+        MessageInfo::RequestVote {
+            term,
+            last_log_index,
+            last_log_term,
+        } => vec![
+            nonzero("term", term),
+            nonzero("last_log_index", last_log_index),
+            nonzero("last_log_term", last_log_term),
+        ],
+        MessageInfo::RequestVoteReply { term, granted } => {
+            vec![nonzero("term", term), always("granted", &granted)]
+        }
+        MessageInfo::RequestPreVoteReply { granted } => vec![always("granted", &granted)],
+        MessageInfo::AppendEntries {
+            term,
+            prev_log_index,
+            prev_log_term,
+            entries,
+            leader_commit,
+        } => vec![
+            nonzero("term", term),
+            always("prev_log_index", &prev_log_index),
+            always("prev_log_term", &prev_log_term),
+            always("entries", &entries),
+            nonzero("leader_commit", leader_commit),
+        ],
+        MessageInfo::AppendEntriesReply { term, success, .. } => {
+            vec![nonzero("term", term), always("success", &success)]
+        }
+        MessageInfo::InstallSnapshot {
+            term,
+            last_included_index,
+            last_included_term,
+        } => vec![
+            nonzero("term", term),
+            nonzero("last_included_index", last_included_index),
+            nonzero("last_included_term", last_included_term),
+        ],
+        MessageInfo::Heartbeat { term } | MessageInfo::InstallSnapshotReply { term, .. } => {
+            vec![nonzero("term", term)]
+        }
+        MessageInfo::RequestPreVote
+        | MessageInfo::HeartbeatReply
+        | MessageInfo::TimeoutNow
+        | MessageInfo::ReadIndex
+        | MessageInfo::ReadIndexReply
+        | MessageInfo::Other => Vec::new(),
+    }
 }
 
 fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {

@@ -41,18 +41,24 @@ pub struct SeedResult {
     /// The violated properties, including those that the scenario expects.
     pub(crate) violated: Vec<Property>,
     pub(crate) warnings: Vec<Violation>,
+    /// Indexed by `Property as usize`.
     pub(crate) evaluations: [u64; PROPERTIES.len()],
+    /// Whether the cluster was required to recover, and its recovery was checked.
     pub(crate) checked_liveness: bool,
-    /// Whether guarantees seem violated, but a broken rule may have misled the simulator.
+    /// Whether guarantees seem violated, but a broken rule may have kept the simulator from
+    /// following what the servers applied.
     pub(crate) is_misled: bool,
+    /// Whether a server ended with other voters than the initial ones.
     pub(crate) changed_voters: bool,
+    /// Whether a node reported a success through [`Io::acknowledge`](crate::Io::acknowledge).
     pub(crate) acknowledged_command: bool,
+    /// Whether the loss of an acknowledged command is excused, because a disk lost durable data.
     pub(crate) waived_acknowledged_commands: bool,
+    /// Whether the run ended at a failure that was set aside, or at a panic that was ignored.
     pub(crate) ended_at_known_failure: bool,
     pub(crate) expectations: ExpectationCounts,
 }
 
-/// The number of a scenario's expectations, and of those that a run has met.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct ExpectationCounts {
     pub(crate) met: usize,
@@ -66,6 +72,7 @@ pub struct Trial {
     pub result: SeedResult,
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) lives: Vec<Life>,
+    /// `None` if the run did not fail.
     pub(crate) recording: Option<Recording>,
     /// A description of each server at the end.
     pub(crate) servers: Vec<ServerSummary>,
@@ -192,7 +199,6 @@ pub(crate) fn needs_state_machines(property: Property) -> bool {
     property.class() == PropertyClass::Guarantee && property != Property::RunsOn
 }
 
-/// Returns whether a duplicated or reordered message has led to a step in `event`.
 fn follows_disorder(world: &ScenarioWorld, event: u64) -> bool {
     world
         .hosts()

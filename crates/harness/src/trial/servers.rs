@@ -13,10 +13,11 @@ use crate::process::message_name;
 /// The period before the failure whose messages are listed, in microseconds.
 const RECENT_US: u64 = 1_000_000;
 
-/// The state of one server, and the messages that it has sent lately, unless it is down.
+/// One server's line in a report.
 #[derive(Clone, Debug)]
 pub(crate) struct ServerSummary {
     pub(crate) state: String,
+    /// The messages of the last [`RECENT_US`], or `None` if the server is down.
     pub(crate) sent: Option<String>,
 }
 
@@ -62,7 +63,8 @@ fn state(world: &ScenarioWorld, host: &Host) -> String {
             parts.push(format!("last entry {} (term {})", last.index, last.term));
         }
 
-        // The Go lab's driver reports the snapshot's index if the commit index is lower.
+        // The Go lab's driver, which declares `stalls`, reports the snapshot's index if the commit
+        // index is lower. If the two are equal, only the snapshot's index is known.
         let commit = reported.status.commit_index;
         let is_implied =
             capabilities.stalls && commit > 0 && commit == reported.status.snapshot_index;
@@ -92,7 +94,8 @@ fn list(servers: &[ServerId]) -> String {
     ids.join(" ")
 }
 
-/// Counts the messages that `host` has sent lately, unless it is silent.
+/// Counts by name the messages that `host` has sent in the last [`RECENT_US`] since its latest
+/// start. Returns `None` if there are none.
 pub(super) fn recent_messages(
     world: &ScenarioWorld,
     lives: &[Life],

@@ -36,7 +36,6 @@ const POSTPONE_US: u64 = 150_000;
 /// The extra delay per server ID, so that released timers do not cause a split vote.
 const STAGGER_US: u64 = 27_000;
 
-/// The next [`Invocation::node`].
 static NEXT_NODE: AtomicU64 = AtomicU64::new(1);
 
 /// The servers that run one program. Use it only on the thread that created it.
@@ -54,6 +53,7 @@ struct Shared {
     /// The calls since [`Cluster::take_calls`].
     calls: RefCell<Vec<Call>>,
     reply_bytes: Cell<usize>,
+    /// The first failure of the program itself. The simulator gets only its message.
     error: RefCell<Option<ProgramError>>,
     /// The servers whose election timers are postponed when they expire.
     postponed: RefCell<Vec<ServerId>>,
@@ -153,7 +153,7 @@ impl Implementation for Adapter {
             fast_forward: None,
         });
 
-        let result = node.call(setup.now_us, Trigger::Start, 0)?;
+        let result = node.call(setup.now_us, Trigger::Start, None)?;
         Ok((node, result))
     }
 }
@@ -161,8 +161,9 @@ impl Implementation for Adapter {
 /// A request or reply on the network.
 struct Message {
     request: Arc<Request>,
+    /// `None` if the message is the request itself.
     reply: Option<Reply>,
-    /// The incarnation of the server that sent the request.
+    /// The incarnation (which of its starts) of the server that sent the request. A reply echoes it.
     incarnation: u32,
 }
 
@@ -178,9 +179,11 @@ impl fmt::Debug for Message {
 /// One server, from a start to the next crash.
 struct HandlerNode {
     shared: SendWrapper<Rc<Shared>>,
+    /// The [`Invocation::node`] by which the program knows this server.
     number: u64,
     setup: Setup,
     state: Arc<State>,
+    /// The deadlines of the two timers, in the simulator's time. `None` if a timer is not set.
     election_at_us: Option<u64>,
     heartbeat_at_us: Option<u64>,
     /// The time at which the server last received a request from a peer, or else started.
@@ -190,6 +193,7 @@ struct HandlerNode {
     calls_in_term: u64,
     /// The time by which forced timeouts have moved the server's clock ahead.
     clock_offset_us: u64,
+    /// While this is set, the server is woken up at once, and each wake-up fires its next timer.
     fast_forward: Option<FastForward>,
 }
 
@@ -206,15 +210,15 @@ impl Node for HandlerNode {
             Input::Message { message, .. } => message.get::<Message>(),
             _ => None,
         };
-        let Some(trigger) = self.trigger(now_us, input, message) else {
+        let Some(trigger) = self.on_input(now_us, input, message) else {
             return Ok(StepResult {
-                outputs: self.wake_up(now_us).into_iter().collect(),
+                outputs: self.schedule_wake_up(now_us).into_iter().collect(),
                 status: Some(self.status()),
                 log: None,
             });
         };
 
-        let incarnation = message.map_or(0, |message| message.incarnation);
+        let incarnation = message.map(|message| message.incarnation);
         self.call(now_us, trigger, incarnation)
     }
 }
@@ -230,8 +234,8 @@ impl HandlerNode {
         ServerId(self.setup.id)
     }
 
-    /// Returns the call that `input` causes, if any.
-    fn trigger(
+    /// Updates the timers for `input`, and returns the call that it causes, if any.
+    fn on_input(
         &mut self,
         now_us: u64,
         input: &Input<Opaque>,
@@ -327,12 +331,12 @@ impl HandlerNode {
             && now_us > self.last_request_us + 2 * self.setup.heartbeat_us
     }
 
-    /// Calls a handler. `incarnation` is that of the sender, if the trigger is a request.
+    /// Calls a handler. `incarnation` is that of the [`Message`] that causes the call, if one does.
     fn call(
         &mut self,
         now_us: u64,
         trigger: Trigger,
-        incarnation: u32,
+        incarnation: Option<u32>,
     ) -> Result<StepResult, NodeError> {
         let call = self.invoke(now_us, trigger).map_err(|error| {
             let message = error.to_string();
@@ -351,7 +355,6 @@ impl HandlerNode {
         result
     }
 
-    /// Runs the handler for `trigger` in the program, and decodes its reply.
     fn invoke(&self, now_us: u64, trigger: Trigger) -> Result<Call, ProgramError> {
         let key = [self.setup.seed, self.state.term, self.calls_in_term];
         let server = (trigger == Trigger::Start).then(|| self.server());
@@ -368,19 +371,20 @@ impl HandlerNode {
         let bytes = &self.shared.reply_bytes;
         bytes.set(bytes.get().saturating_add(reply.len()));
 
-        let mut call = Call {
+        let servers = self.setup.voters.len() as u64;
+        let decoded = decode(&reply, &trigger, &self.state, self.id(), servers)?;
+        Ok(Call {
+            // A node does not know the number of the event. See `Cluster::take_calls`.
             moment: 0,
             time: Time(0),
             server: self.id(),
             trigger,
             before: Arc::clone(&self.state),
-            after: Ok(Arc::clone(&self.state)),
-            result: Value::Null,
-            reply: None,
-            effects: Vec::new(),
-        };
-        decode(&mut call, &reply, self.setup.voters.len() as u64)?;
-        Ok(call)
+            after: decoded.after,
+            result: decoded.result,
+            reply: decoded.reply,
+            effects: decoded.effects,
+        })
     }
 
     fn server(&self) -> Server {
@@ -402,13 +406,13 @@ impl HandlerNode {
         }
     }
 
-    /// Takes over the state after `call`, and returns its report for the simulator.
+    /// Adopts the state after `call`, and returns the step's result for the simulator.
     fn accept(
         &mut self,
         now_us: u64,
         call: &Call,
         after: &Arc<State>,
-        incarnation: u32,
+        incarnation: Option<u32>,
     ) -> StepResult {
         if after.term == call.before.term {
             self.calls_in_term += 1;
@@ -419,7 +423,7 @@ impl HandlerNode {
         self.update_timers(now_us, call, after);
 
         let mut outputs = self.outputs(call, after, incarnation);
-        outputs.extend(self.wake_up(now_us));
+        outputs.extend(self.schedule_wake_up(now_us));
         StepResult {
             outputs,
             status: Some(self.status()),
@@ -443,8 +447,7 @@ impl HandlerNode {
         }
     }
 
-    /// Translates the effects and the return value of `call` for the simulator.
-    fn outputs(&self, call: &Call, after: &State, incarnation: u32) -> Vec<Output> {
+    fn outputs(&self, call: &Call, after: &State, incarnation: Option<u32>) -> Vec<Output> {
         let mut outputs = Vec::new();
 
         // The call is atomic, so the disk is written before anything leaves the server.
@@ -470,6 +473,7 @@ impl HandlerNode {
                 send(to, Arc::clone(request), None, self.setup.incarnation)
             }
             EffectKind::Apply(index, command) => Output::Apply { index, command },
+            // The handler has already waited for its entries, so there is no index to wait for.
             EffectKind::Answer(read) => Output::ReadAt { read, index: 0 },
             EffectKind::SetTimer(..) | EffectKind::Save | EffectKind::Print(_) => return None,
         })
@@ -483,8 +487,9 @@ impl HandlerNode {
     }
 
     /// Sets the simulator's timer to the earlier deadline, or to now during a forced timeout.
-    fn wake_up(&mut self, now_us: u64) -> Option<Output> {
+    fn schedule_wake_up(&mut self, now_us: u64) -> Option<Output> {
         let Some(deadline_us) = self.next_deadline_us() else {
+            // A forced timeout ends when it has no timer left to fire.
             self.fast_forward = None;
             return None;
         };
@@ -548,11 +553,11 @@ fn arguments<'a>(trigger: &'a Trigger, last: Option<&'a Value>) -> Vec<&'a Value
 }
 
 /// Returns the output that the handler's return value stands for.
-fn response(call: &Call, incarnation: u32) -> Option<Output> {
+fn response(call: &Call, incarnation: Option<u32>) -> Option<Output> {
     match call.trigger {
         Trigger::Request { from, ref request } => {
             let reply = Some(call.reply.clone()?);
-            Some(send(from, Arc::clone(request), reply, incarnation))
+            Some(send(from, Arc::clone(request), reply, incarnation?))
         }
         Trigger::ClientRequest(number) | Trigger::ClientRead(number) if call.result != true => {
             Some(Output::Reject(number))

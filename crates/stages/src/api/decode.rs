@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::{
-    AppendEntries, Call, CallError, Crash, Effect, EffectKind, Entry, Limit, Log, Reply, Request,
+    AppendEntries, CallError, Crash, Effect, EffectKind, Entry, Limit, Log, Reply, Request,
     RequestVote, Rpc, Saved, State, Timer, Trigger,
 };
 use crate::program::{MAX_REPLY_BYTES, ProgramError};
@@ -19,15 +19,14 @@ use crate::program::{MAX_REPLY_BYTES, ProgramError};
 const MAX_NUMBER: u64 = u32::MAX as u64;
 /// The longest delay of a timer, in milliseconds. Longer ones are shortened to this.
 const MAX_DELAY_MS: f64 = 1e9;
-/// That delay in microseconds. `Infinity` becomes this, so it stands for a stopped timer.
+/// [`MAX_DELAY_MS`] in microseconds. A delay of `Infinity` is shortened to this value, so it stands
+/// for a stopped timer.
 pub(crate) const STOPPED_US: u64 = MAX_DELAY_MS as u64 * 1_000;
-/// The maximum number of effects in one call.
 const MAX_EFFECTS: usize = 1_000;
 /// The length at which text from the program is cut off.
 const MAX_TEXT_CHARS: usize = 300;
 /// The length at which an invalid value is cut off.
 const MAX_VALUE_CHARS: usize = 60;
-/// The length of the longest name of an RPC.
 const MAX_RPC_NAME_BYTES: usize = 40;
 /// The fields of a reply's `state`.
 const VARIABLES: [&str; 8] = [
@@ -150,81 +149,118 @@ enum Function {
     Log,
 }
 
-/// Fills in the outcome of `call` from the program's `reply`. `servers` is the size of the cluster.
-pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), ProgramError> {
-    let too_much = CallError::Crash(Crash::Limit {
-        limit: Limit::Output,
-        line: None,
-    });
-    if reply.len() > MAX_REPLY_BYTES {
-        call.after = Err(too_much);
-        return Ok(());
+/// The fields of a [`Call`](super::Call) that come from the program's reply.
+pub(super) struct Decoded {
+    pub(super) after: Result<Arc<State>, CallError>,
+    pub(super) result: Value,
+    pub(super) reply: Option<Reply>,
+    pub(super) effects: Vec<Effect>,
+}
+
+impl Decoded {
+    fn too_much_output() -> Decoded {
+        Decoded {
+            after: Err(CallError::Crash(Crash::Limit {
+                limit: Limit::Output,
+                line: None,
+            })),
+            result: Value::Null,
+            reply: None,
+            effects: Vec::new(),
+        }
+    }
+}
+
+/// Decodes the program's reply `text` to a call of server `me`, in a cluster of size `servers`.
+pub(super) fn decode(
+    text: &str,
+    trigger: &Trigger,
+    before: &Arc<State>,
+    me: ServerId,
+    servers: u64,
+) -> Result<Decoded, ProgramError> {
+    if text.len() > MAX_REPLY_BYTES {
+        return Ok(Decoded::too_much_output());
     }
 
-    let mut envelope = Envelope::parse(reply).map_err(|error| {
-        let handler = call.trigger.handler();
+    let envelope = Envelope::parse(text).map_err(|error| {
+        let handler = trigger.handler();
         let error = printable(&error, MAX_TEXT_CHARS);
         ProgramError::Failed(format!("the outcome of {handler} cannot be read: {error}"))
     })?;
     if envelope.effects.len() > MAX_EFFECTS {
-        call.after = Err(too_much);
-        return Ok(());
+        return Ok(Decoded::too_much_output());
     }
 
     let mut decoder = Decoder {
-        me: call.server,
+        me,
         servers,
-        saved: call.before.saved.clone(),
+        saved: before.saved.clone(),
     };
-    let state = decoder.state(&envelope.state, &call.before.log);
+    let state = decoder.state(&envelope.state, &before.log);
     // Without a valid state, the end of the log is unknown, so `apply` accepts any index above 0.
     let last_index = state
         .as_ref()
         .map_or(MAX_NUMBER, |state| state.log.last_index());
 
     // Keep the valid effects even after an error, so that the console output is complete.
+    let mut effects = Vec::new();
     let mut first_error = None;
     for effect in envelope.effects {
         let line = effect.line;
         match decoder.effect(effect, last_index) {
-            Ok(kind) => call.effects.push(Effect { kind, line }),
+            Ok(kind) => effects.push(Effect { kind, line }),
             Err(error) => {
                 first_error.get_or_insert(Invalid { line, ..error });
             }
         }
     }
 
-    call.result = envelope.result.take();
-    call.after = match (first_error, envelope.failure) {
+    let result = envelope.result;
+    let outcome = match (first_error, envelope.failure) {
         (Some(invalid), _) => Err(CallError::Invalid(invalid)),
         (None, Some(crash)) => Err(CallError::Crash(bounded(crash))),
-        (None, None) => finish(call, state, decoder.saved).map_err(CallError::Invalid),
+        (None, None) => state
+            .and_then(|state| Ok((state, reply_to(trigger, before.term, &result)?)))
+            .map_err(CallError::Invalid),
     };
-    Ok(())
+    let (after, reply) = match outcome {
+        Ok((state, reply)) => {
+            let state = State {
+                saved: decoder.saved,
+                ..state
+            };
+            (Ok(share_if_unchanged(state, before)), reply)
+        }
+        Err(error) => (Err(error), None),
+    };
+    Ok(Decoded {
+        after,
+        result,
+        reply,
+        effects,
+    })
 }
 
-/// Decodes the return value of a handler that has returned, and returns the new state.
-fn finish(
-    call: &mut Call,
-    state: Result<State, Invalid>,
-    saved: Option<Arc<Saved>>,
-) -> Result<Arc<State>, Invalid> {
-    let state = State { saved, ..state? };
-    if let Trigger::Request { request, .. } = &call.trigger {
-        // Dropping a request from an older term is as safe as losing its refusal.
-        let is_old = request
-            .rpc
-            .term()
-            .is_some_and(|term| term < call.before.term);
-        if !(is_old && call.result.is_null()) {
-            call.reply = reply(&request.rpc, &call.result)?;
-        }
+fn share_if_unchanged(state: State, before: &Arc<State>) -> Arc<State> {
+    if state == **before {
+        return Arc::clone(before);
     }
+    Arc::new(state)
+}
 
-    if state == *call.before {
-        return Ok(Arc::clone(&call.before));
+/// Decodes a handler's `result` if `trigger` is a request. `own_term` is the term before the call.
+fn reply_to(trigger: &Trigger, own_term: u64, result: &Value) -> Result<Option<Reply>, Invalid> {
+    let Trigger::Request { request, .. } = trigger else {
+        return Ok(None);
+    };
+
+    // Dropping a request from an older term is as safe as losing its refusal.
+    let is_old = request.rpc.term().is_some_and(|term| term < own_term);
+    if is_old && result.is_null() {
+        return Ok(None);
     }
-    Ok(Arc::new(state))
+    reply(&request.rpc, result)
 }
 
 /// Decodes a reply. A custom RPC need not have one.
@@ -252,7 +288,6 @@ fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
     }))
 }
 
-/// Decodes the state and the effects of one call.
 struct Decoder {
     me: ServerId,
     servers: u64,
@@ -261,6 +296,7 @@ struct Decoder {
 }
 
 impl Decoder {
+    /// Decodes the variables. `saved` stays empty, because it depends on the effects.
     fn state(&self, state: &Value, old_log: &Log) -> Result<State, Invalid> {
         let at = Place(&Source::Variable);
         let role = at.check("role", &state["role"], Expected::Role, |role| {
@@ -303,7 +339,8 @@ impl Decoder {
             .map(ServerId)
     }
 
-    /// Reads an index per peer, if `value` is evidently keyed by server ID. Other layouts are ignored.
+    /// Reads an index per peer, if `value` is evidently keyed by server ID: an object without the
+    /// key 0, or an array whose element 0 is empty. Other layouts are ignored.
     fn indexes(&self, value: Option<&Value>) -> Vec<(ServerId, u64)> {
         let index_of = |id: u64| match value? {
             Value::Object(fields) if !fields.contains_key("0") => fields.get(&id.to_string()),

@@ -18,7 +18,6 @@ pub(crate) enum MessageId {
 }
 
 impl MessageId {
-    /// Returns the message that `call` handles, if any.
     pub(crate) fn received_by(call: &Call) -> Option<MessageId> {
         match &call.trigger {
             Trigger::Request { request, .. } => Some(MessageId::Request(Arc::clone(request))),
@@ -27,7 +26,6 @@ impl MessageId {
         }
     }
 
-    /// Returns the requests and the reply that `call` sends.
     pub(crate) fn sent_by(call: &Call) -> impl Iterator<Item = MessageId> {
         let requests = call.effects.iter().filter_map(|effect| match &effect.kind {
             EffectKind::Send(_, request) => Some(MessageId::Request(Arc::clone(request))),

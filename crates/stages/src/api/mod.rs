@@ -295,7 +295,6 @@ impl Call {
         self.reply.as_ref().is_some_and(|reply| reply.is_positive)
     }
 
-    /// Returns whether the call writes to the disk.
     pub(crate) fn saves(&self) -> bool {
         self.effects
             .iter()

@@ -27,14 +27,15 @@ pub enum Unmet {
     Read { leader: ServerId },
     /// The log of `leader` has no command that was accepted in the recovery phase.
     Append { leader: ServerId },
-    /// `server` lacks the entry of `leader` at `index`, which has such a command or, without a
-    /// client, is its last.
+    /// `server` lacks the entry of `leader` at `index`. That entry has a command from the recovery
+    /// phase or, if no client is active, is the leader's last.
     Replicate {
         leader: ServerId,
         server: ServerId,
         index: u64,
     },
-    /// The `commitIndex` of `server`, which may be `leader`, is below that `index`.
+    /// The `commitIndex` of `server`, which may be `leader`, is below the `index` of the entry
+    /// that all servers have replicated.
     Commit {
         leader: ServerId,
         server: ServerId,
@@ -56,17 +57,21 @@ pub(crate) enum GoalStatus {
     Unstable(Problem),
 }
 
-/// The term and index of an entry.
-type EntryId = (u64, u64);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct EntryId {
+    term: u64,
+    index: u64,
+}
 
 /// The client requests of the recovery phase.
 #[derive(Default)]
 struct Requests {
     reads: BTreeSet<u64>,
+    /// Whether a server has answered one of `reads`.
     has_answered: bool,
     /// The entry of each command that was accepted.
     appended: BTreeSet<EntryId>,
-    /// Whether a server has applied one of them, so that the client may have stopped retrying.
+    /// Whether a server has applied one of `appended`, so that the client may have stopped retrying.
     has_applied: bool,
 }
 
@@ -77,7 +82,10 @@ impl Requests {
                 self.reads.insert(*read);
             }
             (Trigger::ClientRequest(_), Ok(after)) if call.result == true => {
-                self.appended.insert((after.term, after.log.last_index()));
+                self.appended.insert(EntryId {
+                    term: after.term,
+                    index: after.log.last_index(),
+                });
             }
             _ => {}
         }
@@ -86,7 +94,7 @@ impl Requests {
             match (&effect.kind, &call.after) {
                 (EffectKind::Answer(read), _) => self.has_answered |= self.reads.contains(read),
                 (&EffectKind::Apply(index, _), Ok(after)) => {
-                    let entry = after.log.term_at(index).map(|term| (term, index));
+                    let entry = after.log.term_at(index).map(|term| EntryId { term, index });
                     self.has_applied |= entry.is_some_and(|entry| self.appended.contains(&entry));
                 }
                 _ => {}
@@ -96,14 +104,20 @@ impl Requests {
 }
 
 /// Watches the recovery phase.
+///
+/// It first waits for the goal. In a *steady* scenario, a second period follows, in which the leader
+/// that has reached the goal must keep its term.
 pub(crate) struct GoalChecker {
     goal: Stage,
     is_steady: bool,
+    /// See [`StageScenario::is_quiet`](crate::trial::StageScenario::is_quiet).
     is_quiet: bool,
+    /// The end of the current period.
     deadline: Time,
+    /// The connected majority.
     servers: Vec<ServerId>,
     requests: Requests,
-    /// The leader that has reached the goal of a steady scenario, and its term.
+    /// The leader that has reached the goal, and its term. It is set only in the second period.
     steady: Option<(ServerId, Term)>,
 }
 
@@ -125,32 +139,39 @@ impl GoalChecker {
         self.requests.on_call(call);
     }
 
-    /// Inspects the cluster after an event.
-    pub(crate) fn status(&mut self, world: &ScenarioWorld) -> GoalStatus {
-        let is_over = world.next_time().is_none_or(|time| time > self.deadline);
+    /// Inspects the cluster after an event, and starts the second period when it is due.
+    pub(crate) fn on_event(&mut self, world: &ScenarioWorld) -> GoalStatus {
         if let Some((leader, term)) = self.steady {
-            if self.is_challenged(world, leader, term) {
-                return GoalStatus::Unstable(Problem::Unstable {
-                    leader,
-                    term: term.0,
-                });
-            }
-            return if is_over {
-                GoalStatus::Reached
-            } else {
-                GoalStatus::Pending
-            };
+            return self.steady_status(world, leader, term);
         }
 
         match self.check(world) {
             Ok(leader) if self.is_steady => {
-                self.steady = Some((leader.id(), leader.node().term()));
+                let term = leader.node().term();
+                self.steady = Some((leader.id(), term));
                 self.deadline = world.now().after_us(STEADY_US);
-                self.status(world)
+                self.steady_status(world, leader.id(), term)
             }
             Ok(_) => GoalStatus::Reached,
-            Err(unmet) if is_over => self.status_at_deadline(world, unmet),
+            Err(unmet) if self.is_period_over(world) => self.status_at_deadline(world, unmet),
             Err(_) => GoalStatus::Pending,
+        }
+    }
+
+    fn is_period_over(&self, world: &ScenarioWorld) -> bool {
+        world.next_time().is_none_or(|time| time > self.deadline)
+    }
+
+    fn steady_status(&self, world: &ScenarioWorld, leader: ServerId, term: Term) -> GoalStatus {
+        if self.is_challenged(world, leader, term) {
+            GoalStatus::Unstable(Problem::Unstable {
+                leader,
+                term: term.0,
+            })
+        } else if self.is_period_over(world) {
+            GoalStatus::Reached
+        } else {
+            GoalStatus::Pending
         }
     }
 
@@ -240,7 +261,7 @@ impl GoalChecker {
     /// Checks that all servers have the awaited entry and, from stage 4, have applied it.
     fn check_command(&self, world: &ScenarioWorld, leader_host: &Host) -> Result<(), Unmet> {
         let leader = leader_host.id();
-        let Some(entry @ (_, index)) = self.awaited_entry(leader_host) else {
+        let Some(entry @ EntryId { index, .. }) = self.awaited_entry(leader_host) else {
             return Err(Unmet::Append { leader });
         };
         // The leader comes first, because its followers cannot get ahead of it.
@@ -291,26 +312,29 @@ impl GoalChecker {
                 .copied()
                 .filter(|&entry| has_entry(leader, entry))
         };
-        if let Some(committed) = stored().find(|&(_, index)| Index(index) <= node.commit_index()) {
+        if let Some(committed) = stored().find(|entry| Index(entry.index) <= node.commit_index()) {
             return Some(committed);
         }
 
         // An entry from an earlier term may never be committed (§5.4.2). The client retries until
         // it gets a response, so this leader appends the command again.
-        if let Some(current) = stored().find(|&(term, _)| Term(term) == node.term()) {
+        if let Some(current) = stored().find(|entry| Term(entry.term) == node.term()) {
             return Some(current);
         }
 
         // No client writes in a quiet scenario, so the existing log must spread.
         if self.is_quiet {
             let last = node.log().last();
-            return Some((last.term.0, last.index.0));
+            return Some(EntryId {
+                term: last.term.0,
+                index: last.index.0,
+            });
         }
         None
     }
 }
 
-fn has_entry(host: &Host, (term, index): EntryId) -> bool {
+fn has_entry(host: &Host, EntryId { term, index }: EntryId) -> bool {
     host.node().log().term_at(Index(index)) == Some(Term(term))
 }
 

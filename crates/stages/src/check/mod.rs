@@ -21,7 +21,7 @@ pub use goal::{RECOVERY_LIMIT_US, Unmet};
 pub use notes::Note;
 use raftworks_check::Violation;
 use raftworks_sim::{ServerId, Time};
-pub(crate) use rules::RuleChecker;
+pub(crate) use rules::{Breach, RuleChecker};
 
 use crate::api::{CallError, Crash};
 use crate::trial::Plan;

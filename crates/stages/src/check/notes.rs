@@ -34,6 +34,7 @@ impl Note {
         if let Some(failure) = tolerated {
             notes.insert(match failure.problem {
                 Problem::Mistake(Mistake::VoteKeptTimer(_)) => Note::VoteKeptTimer,
+                // The one other tolerated problem is a missed goal in an advisory scenario.
                 _ => Note::ElectionBlocked,
             });
         }
@@ -68,7 +69,8 @@ impl Note {
     }
 }
 
-/// Returns whether `server` started many elections, and always set its timer to the same delay.
+/// Returns whether `server` started many elections, and always set its election timer to the same
+/// delay of at least `min_us`.
 fn reuses_timeout(calls: &[Call], server: ServerId, min_us: u64) -> bool {
     let mut delays_us = BTreeSet::new();
     let mut elections = 0;

@@ -5,7 +5,7 @@
 //!
 //! With a lease, the majority may date from up to one election timeout earlier (dissertation
 //! §6.4.1). That holds only if followers refuse to vote for so long, so each vote that comes sooner
-//! shortens the lease for the rest of the run.
+//! shortens the lease for the rest of the run. We call this refusal the follower's *promise*.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,34 +21,40 @@ struct Origin {
     term: u64,
 }
 
-/// The flow of information in a run.
+/// Tracks which servers have heard from which, and when. It must [observe](ReadChecker::observe)
+/// each call before it is asked about an answer in that call.
 pub(super) struct ReadChecker {
     servers: BTreeMap<ServerId, ServerRecord>,
-    /// The origin of each message that has been sent.
     messages: BTreeMap<MessageId, Arc<Origin>>,
-    /// The number of servers.
     size: usize,
     election_timeout_min_us: u64,
     /// The shortest delay that any server has given its election timer.
     shortest_timeout_us: Option<u64>,
     /// The shortest time from a leader's request to a vote for another server.
-    shortest_promise_us: u64,
+    shortest_promise_us: Option<u64>,
 }
 
 /// The knowledge of one server since its latest start.
 #[derive(Default)]
 struct ServerRecord {
     clock: VectorClock,
-    /// The sender and time of the last AppendEntries that the server accepted.
-    promise: Option<(ServerId, Time)>,
+    promise: Option<Promise>,
+    /// The reads that have arrived, by their numbers.
     reads: BTreeMap<u64, PendingRead>,
 }
 
-/// A read, and the evidence that its server has gathered for an answer.
+/// The sender and time of the last AppendEntries that a server accepted.
+#[derive(Clone, Copy)]
+struct Promise {
+    leader: ServerId,
+    since: Time,
+}
+
 struct PendingRead {
     arrival: Stamp,
     /// The server's term at the arrival.
     term: u64,
+    /// The servers that were heard from after the arrival or, by a lease, shortly before it.
     confirmed_by: BTreeSet<ServerId>,
     /// Whether the server heard from a majority after the arrival, and before its term changed.
     is_confirmed_in_term: bool,
@@ -64,13 +70,16 @@ impl ReadChecker {
             size,
             election_timeout_min_us,
             shortest_timeout_us: None,
-            shortest_promise_us: u64::MAX,
+            shortest_promise_us: None,
         }
     }
 
-    /// Records a call that has ended in `after`.
     pub(super) fn observe(&mut self, call: &Call, after: &State) {
+        if call.trigger == Trigger::Start {
+            self.servers.remove(&call.server);
+        }
         self.observe_promise(call);
+
         let lease_us = self.lease_us();
         let now = Stamp {
             order: call.moment,
@@ -150,10 +159,14 @@ impl ReadChecker {
     /// Returns the longest lease that the servers' behavior so far could justify.
     fn lease_us(&self) -> u64 {
         // A design may use longer timeouts than ours, or a short timer that only polls.
-        self.shortest_timeout_us
+        let timeout_us = self
+            .shortest_timeout_us
             .unwrap_or_default()
-            .max(self.election_timeout_min_us)
-            .min(self.shortest_promise_us)
+            .max(self.election_timeout_min_us);
+        match self.shortest_promise_us {
+            Some(promise_us) => timeout_us.min(promise_us),
+            None => timeout_us,
+        }
     }
 
     /// Records the evidence in `call` on how long servers refuse to vote after a leader's request.
@@ -165,15 +178,20 @@ impl ReadChecker {
 
         let record = self.servers.entry(call.server).or_default();
         match &call.trigger {
-            Trigger::Start => *record = ServerRecord::default(),
             // The test has cut this promise short, not the server.
             Trigger::ElectionTimeout { is_forced: true } => record.promise = None,
             Trigger::Request { from, request } if call.agrees() => {
                 match (&request.rpc, record.promise) {
-                    (Rpc::AppendEntries(_), _) => record.promise = Some((*from, call.time)),
-                    (Rpc::RequestVote(_), Some((leader, since))) if leader != *from => {
-                        self.shortest_promise_us =
-                            self.shortest_promise_us.min(call.time.0 - since.0);
+                    (Rpc::AppendEntries(_), _) => {
+                        record.promise = Some(Promise {
+                            leader: *from,
+                            since: call.time,
+                        });
+                    }
+                    (Rpc::RequestVote(_), Some(promise)) if promise.leader != *from => {
+                        let kept_us = call.time.0 - promise.since.0;
+                        let shortest_us = self.shortest_promise_us.get_or_insert(kept_us);
+                        *shortest_us = kept_us.min(*shortest_us);
                     }
                     _ => {}
                 }
@@ -196,7 +214,6 @@ impl ServerRecord {
         }
     }
 
-    /// Updates each read after `call`, in a cluster of `size` servers.
     fn update_reads(&mut self, call: &Call, after: &State, size: usize) {
         let next_index = call.before.log.last_index() + 1;
         let has_created_entry = after.role == Role::Leader && after.log.last_index() >= next_index;
@@ -206,9 +223,10 @@ impl ServerRecord {
                 read.created.entry(after.term).or_insert(next_index);
             }
             if read.term == after.term {
+                let no_lease_us = 0;
                 let peers = self
                     .clock
-                    .confirmers(read.arrival, 0)
+                    .confirmers(read.arrival, no_lease_us)
                     .filter(|&id| id != call.server)
                     .count();
                 read.is_confirmed_in_term = 2 * (1 + peers) > size;

@@ -26,15 +26,23 @@ use crate::trial::Plan;
 /// than the client's request timeout, after which a retry ends the idle period.
 const RESEND_LIMIT_US: u64 = 300_000;
 
-/// A mistake, and the line of the effect that shows it.
-type Check = Result<(), (Mistake, Option<u32>)>;
+/// A broken rule, and the line of the effect that shows it, if known.
+pub(crate) struct Breach {
+    pub(crate) mistake: Mistake,
+    pub(crate) line: Option<u32>,
+}
 
 /// The history of a run, as far as the rules need it.
+///
+/// [`RuleChecker::check`] must get every call, in order: the checks that take `&mut self` also
+/// record what later calls are checked against. The other `pub(crate)` methods ask about the call
+/// that was checked last.
 pub(crate) struct RuleChecker {
     stage: Stage,
     checks_resends: bool,
     checks_vote_timer: bool,
     election_timeout_min_us: u64,
+    /// Indexed by server ID minus one.
     servers: Vec<ServerRecord>,
     /// The highest index that any client has been told of.
     acknowledged: u64,
@@ -45,24 +53,44 @@ pub(crate) struct RuleChecker {
 #[derive(Clone, Default)]
 struct ServerRecord {
     saved: Option<Arc<Saved>>,
-    /// The highest term and index that the server has acknowledged.
-    acknowledged: (u64, u64),
-    /// The term and sender of the last AppendEntries from a current leader.
-    leader: Option<(u64, ServerId)>,
-    /// Whether the election timer has not fired since that request.
+    /// The highest position for which the server has reported success.
+    acknowledged: Acknowledgment,
+    /// The sender of the last AppendEntries that had the server's own term.
+    leader: Option<KnownLeader>,
+    /// Whether the election timer has not fired since the request of `leader`.
     is_following: bool,
-    /// One minimum election timeout after that request, or after a restart. The server may have
-    /// promised not to vote until then.
+    /// One minimum election timeout after the request of `leader`, or after a restart. The server may
+    /// have promised not to vote until then.
     promised_until: Time,
-    /// The term of the server's leadership and the end of a promise to it that a forced election
-    /// timeout has broken.
-    broken_lease: Option<(u64, Time)>,
+    broken_lease: Option<BrokenLease>,
     volatile: Volatile,
+}
+
+/// A follower's log matches that of the leader of `term` up to `index`. Ordered by term first.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Acknowledgment {
+    term: u64,
+    index: u64,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct KnownLeader {
+    term: u64,
+    id: ServerId,
+}
+
+/// The lease of the leader of `term`, after the test has forced an election timeout on a follower
+/// that may have promised not to vote before `until`. Ordered by term first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct BrokenLease {
+    term: u64,
+    until: Time,
 }
 
 /// The part of a record that a crash resets.
 #[derive(Clone, Default)]
 struct Volatile {
+    /// The index of the last applied entry.
     applied: u64,
     /// The index of the last applied entry with a command.
     applied_command: u64,
@@ -97,20 +125,29 @@ impl RuleChecker {
     }
 
     /// Checks a call that has ended in the state `after`.
-    pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
+    pub(crate) fn check(&mut self, call: &Call, after: &State) -> Result<(), Breach> {
         self.record_mut(call).saved.clone_from(&after.saved);
         if let Some(reads) = &mut self.reads {
             reads.observe(call, after);
         }
 
         self.check_transition(call, after)
-            .map_err(|mistake| (mistake, None))?;
+            .map_err(|mistake| Breach {
+                mistake,
+                line: None,
+            })?;
         for effect in &call.effects {
             self.check_effect(call, after, &effect.kind)
-                .map_err(|mistake| (mistake, effect.line))?;
+                .map_err(|mistake| Breach {
+                    mistake,
+                    line: effect.line,
+                })?;
         }
         self.check_commit_saved(call, after)
-            .map_err(|mistake| (mistake, None))
+            .map_err(|mistake| Breach {
+                mistake,
+                line: None,
+            })
     }
 
     /// Returns the index that a leader has just committed by counting replicas, if that entry is from
@@ -125,7 +162,11 @@ impl RuleChecker {
         }
 
         // Without a majority, the bug is in the counting, and the entry's term is beside the point.
-        let has_entry = |record: &&ServerRecord| record.acknowledged >= (after.term, index);
+        let needed = Acknowledgment {
+            term: after.term,
+            index,
+        };
+        let has_entry = |record: &&ServerRecord| record.acknowledged >= needed;
         let replicas = 1 + self.servers.iter().filter(has_entry).count();
         if !self.is_majority(replicas) {
             return None;
@@ -142,7 +183,11 @@ impl RuleChecker {
         let Rpc::RequestVote(vote) = request.rpc else {
             return false;
         };
-        self.record(call).leader == Some((vote.term, *from))
+        self.record(call).leader
+            == Some(KnownLeader {
+                term: vote.term,
+                id: *from,
+            })
     }
 
     /// Returns whether the server's lease would be valid if no election timeout had been forced.
@@ -150,7 +195,7 @@ impl RuleChecker {
     pub(crate) fn has_broken_lease(&self, call: &Call) -> bool {
         self.record(call)
             .broken_lease
-            .is_some_and(|(term, until)| term == call.before.term && call.time < until)
+            .is_some_and(|lease| lease.term == call.before.term && call.time < lease.until)
     }
 
     fn is_majority(&self, count: usize) -> bool {
@@ -229,9 +274,9 @@ impl RuleChecker {
         let until = record.promised_until;
 
         // A forced timeout may come before the end of the promise that a lease relies on.
-        if is_forced && let Some((term, leader)) = record.leader {
-            let lease = &mut self.servers[leader.0 as usize - 1].broken_lease;
-            *lease = (*lease).max(Some((term, until)));
+        if is_forced && let Some(KnownLeader { term, id }) = record.leader {
+            let lease = &mut self.servers[id.0 as usize - 1].broken_lease;
+            *lease = (*lease).max(Some(BrokenLease { term, until }));
         }
     }
 
@@ -250,7 +295,7 @@ impl RuleChecker {
             || call.time < record.promised_until
             || record
                 .leader
-                .is_some_and(|(term, _)| term == call.before.term);
+                .is_some_and(|leader| leader.term == call.before.term);
         if reply.is_positive || !has_leader {
             check_adopted(call, after, request.term)?;
         }
@@ -289,14 +334,19 @@ impl RuleChecker {
     /// only if no other server can win.
     fn check_former_leader_timer(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
         let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
-        let is_tick = call.trigger == Trigger::HeartbeatTimeout;
         let volatile = &mut self.record_mut(call).volatile;
-        if let Some(is_running) = is_running_after(call, Timer::Election, is_timeout) {
+
+        let election = TimerChange::of(call, Timer::Election);
+        if election != TimerChange::Unchanged {
+            // A timer fires before the call, but is stopped during it.
             let state = if is_timeout { &call.before } else { after };
-            volatile.lost_election_timer = !is_running && state.role == Role::Leader;
+            volatile.lost_election_timer =
+                election == TimerChange::Ended && state.role == Role::Leader;
         }
-        if let Some(is_running) = is_running_after(call, Timer::Heartbeat, is_tick) {
-            volatile.has_heartbeat_timer = is_running;
+        match TimerChange::of(call, Timer::Heartbeat) {
+            TimerChange::Started => volatile.has_heartbeat_timer = true,
+            TimerChange::Ended => volatile.has_heartbeat_timer = false,
+            TimerChange::Unchanged => {}
         }
 
         // Some designs start their elections from the heartbeat timer.
@@ -326,14 +376,21 @@ impl RuleChecker {
 
         if request.term == after.term {
             let record = self.record_mut(call);
-            record.leader = Some((request.term, leader));
+            record.leader = Some(KnownLeader {
+                term: request.term,
+                id: leader,
+            });
             record.is_following = true;
             self.renew_promise(call);
         }
 
         if reply.is_positive {
             let record = self.record_mut(call);
-            record.acknowledged = record.acknowledged.max((after.term, request.last_index()));
+            let latest = Acknowledgment {
+                term: after.term,
+                index: request.last_index(),
+            };
+            record.acknowledged = record.acknowledged.max(latest);
             self.check_log_saved(after, request.last_index())?;
         }
         Ok(())
@@ -344,10 +401,10 @@ impl RuleChecker {
     /// The leader may have counted them toward a commit (§5.3). The safety checks object to the
     /// removal itself only if they are committed.
     fn check_acknowledged_kept(&self, call: &Call, after: &State) -> Result<(), Mistake> {
-        let (term, acknowledged) = self.record(call).acknowledged;
-        if term == after.term
+        let acknowledged = self.record(call).acknowledged;
+        if acknowledged.term == after.term
             && let Some(index) = after.log.first_difference(&call.before.log)
-            && index <= acknowledged
+            && index <= acknowledged.index
         {
             return Err(Mistake::AcknowledgedEntryRemoved(index));
         }
@@ -589,16 +646,29 @@ impl RuleChecker {
     }
 }
 
-/// Returns whether `call` leaves `timer` running, or `None` if it does not affect that timer.
-fn is_running_after(call: &Call, timer: Timer, has_fired: bool) -> Option<bool> {
-    match call.timer_delay_us(timer) {
-        Some(delay_us) => Some(delay_us != STOPPED_US),
-        None if has_fired => Some(false),
-        None => None,
+#[derive(Clone, Copy, PartialEq)]
+enum TimerChange {
+    Started,
+    /// The timer was stopped, or has fired and was not set again.
+    Ended,
+    Unchanged,
+}
+
+impl TimerChange {
+    fn of(call: &Call, timer: Timer) -> TimerChange {
+        let has_fired = match timer {
+            Timer::Election => matches!(call.trigger, Trigger::ElectionTimeout { .. }),
+            Timer::Heartbeat => call.trigger == Trigger::HeartbeatTimeout,
+        };
+        match call.timer_delay_us(timer) {
+            Some(STOPPED_US) => TimerChange::Ended,
+            Some(_) => TimerChange::Started,
+            None if has_fired => TimerChange::Ended,
+            None => TimerChange::Unchanged,
+        }
     }
 }
 
-/// Returns the first index at which `log` differs from the disk.
 fn first_unsaved(saved: Option<&Saved>, log: &Log) -> Option<u64> {
     match saved {
         Some(saved) => saved.log.first_difference(log),
@@ -667,9 +737,13 @@ fn check_reply_term(call: &Call, after: &State, term: u64, reply: &Reply) -> Res
 
 /// Returns the indexes whose entries the call has added or replaced.
 fn new_indexes<'a>(call: &'a Call, after: &'a State) -> impl Iterator<Item = u64> {
-    let first = after.log.first_difference(&call.before.log);
-    (first.unwrap_or(u64::MAX)..=after.log.last_index())
-        .filter(|&index| after.log.get(index) != call.before.log.get(index))
+    let last = after.log.last_index();
+    // For equal logs, the range is empty.
+    let first = after
+        .log
+        .first_difference(&call.before.log)
+        .unwrap_or(last + 1);
+    (first..=last).filter(|&index| after.log.get(index) != call.before.log.get(index))
 }
 
 /// Checks that only a leader creates entries, and only with its own term (§5.3).
@@ -756,6 +830,7 @@ fn check_append_request(
 ) -> Result<(), Mistake> {
     let commit = request.leader_commit;
     let previous = request.prev_log_index;
+    // An index beyond the log has no term, but then `prevLogIndex` is reported first.
     let previous_term = state.log.term_at(previous).unwrap_or_default();
 
     // A leader may send a lower `prevLogIndex` or `leaderCommit` than its own, but no higher one.

@@ -17,18 +17,26 @@ use crate::t;
 /// The length of the longest name from the program that an explanation repeats.
 const MAX_NAME_BYTES: usize = 40;
 
+/// The message for a write to an object that the JavaScript runtime has frozen.
+const FROZEN_MESSAGE: &str = "object is not extensible";
+/// Parts of the messages with which JavaScript, Python and Go report the use of a missing value.
+const MISSING_VALUE_SYMPTOMS: &[&str] = &["undefined", "null", "None", "nil ", "out of range"];
+/// Parts of messages that suggest that the missing value is a log entry.
+const MISSING_ENTRY_SYMPTOMS: &[&str] = &["'term'", "out of range"];
+
 pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -> Story {
     let story = describe(call, error);
     match (error, &call.trigger) {
         (CallError::Crash(Crash::Exception { name, message, .. }), _) => {
+            // The message of Python's `KeyError` is just the key, so its type is the symptom.
             let has_any = |symptoms: &[&str]| {
                 name.as_deref() == Some("KeyError")
                     || symptoms.iter().any(|symptom| message.contains(symptom))
             };
-            if message == "object is not extensible" {
+            if message == FROZEN_MESSAGE {
                 story.because(cause!("cause-frozen"))
-            } else if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
-                let is_entry = has_any(&["'term'", "out of range"]);
+            } else if has_any(MISSING_VALUE_SYMPTOMS) {
+                let is_entry = has_any(MISSING_ENTRY_SYMPTOMS);
                 missing_value(history, call, story, is_entry)
             } else {
                 story
@@ -297,7 +305,8 @@ fn large_hint(history: &History<'_>, call: &Record) -> Option<String> {
     None
 }
 
-/// Returns the last reply from the first follower that has not been sent a request since then.
+/// Finds the followers that have not been sent a request since their last reply, and returns that
+/// reply of the one with the lowest ID.
 fn pending_reply<'r>(calls: &[&'r Record]) -> Option<(&'r Record, ServerId)> {
     let mut pending = BTreeMap::new();
     for &call in calls {
@@ -390,6 +399,7 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
     }
 
     match (invalid.expected, invalid.found.as_deref()) {
+        // `found` is JSON, so a string ends with a quotation mark.
         (Expected::RpcName, Some(name)) if name.ends_with("Reply\"") => story
             .because(cause!("cause-reply-sent"))
             .with_rule(t!("rule-replies")),
@@ -399,7 +409,6 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
     }
 }
 
-/// Describes an invalid value by the place where it occurred.
 fn invalid_source(call: &Record, invalid: &Invalid) -> Story {
     let path = &invalid.path;
     let expected = expectation(invalid.expected);
@@ -423,22 +432,22 @@ fn invalid_source(call: &Record, invalid: &Invalid) -> Story {
             )
         }
         Source::Argument(function) => {
-            let rule = match *function {
-                "setTimer" => t!("rule-timers"),
-                "save" => t!("rule-save"),
-                "apply" => t!("rule-apply"),
-                "answer" => t!("rule-accept-read"),
-                _ => t!("rule-send"),
-            };
-            story!(
+            let story = story!(
                 call,
                 "invalid-argument",
                 "rule-send",
                 function,
                 path,
                 problem
-            )
-            .with_rule(rule)
+            );
+            match *function {
+                "setTimer" => story.with_rule(t!("rule-timers")),
+                "save" => story.with_rule(t!("rule-save")),
+                "apply" => story.with_rule(t!("rule-apply")),
+                "answer" => story.with_rule(t!("rule-accept-read")),
+                // `send` is the only other function whose arguments are validated.
+                _ => story,
+            }
         }
         Source::Request(rpc) => {
             let story = story!(
@@ -451,6 +460,7 @@ fn invalid_source(call: &Record, invalid: &Invalid) -> Story {
             );
             match rpc.as_str() {
                 "RequestVote" => story.with_rule(t!("rule-vote-fields")),
+                // This is AppendEntries, because the fields of a custom RPC are not validated.
                 _ => story,
             }
         }
@@ -481,7 +491,6 @@ fn expectation(expected: Expected) -> String {
     text.to_owned()
 }
 
-/// The activity of one handler of one server.
 struct Activity<'r> {
     calls: u64,
     sent: u64,
@@ -513,6 +522,7 @@ pub(super) fn flood(history: &History<'_>) -> Story {
         activity.sent += call.sent().count() as u64;
         activity.last_call = call;
     }
+    // Each server's start is a call, so there is always an activity.
     let Some(busiest) = activities.into_values().max_by_key(Activity::weight) else {
         return Story::default();
     };

@@ -26,7 +26,6 @@ pub(super) struct History<'a> {
     pub(super) calls: Vec<Record>,
 }
 
-/// A call and its position in the run.
 pub(super) struct Record {
     call: Call,
     pub(super) position: usize,
@@ -47,8 +46,9 @@ pub(super) struct Fault {
 
 #[derive(PartialEq)]
 pub(super) enum FaultKind {
+    /// These servers crash.
     Crash(Vec<ServerId>),
-    /// The smallest side is separated from all other servers.
+    /// These servers, the smallest side of a partition, are separated from all others.
     Partition(Vec<ServerId>),
     /// The links from the first servers to the second are cut.
     Cut(Vec<ServerId>, Vec<ServerId>),
@@ -149,7 +149,6 @@ impl<'a> History<'a> {
         self.up_to(call).find(|record| record.is_elected())
     }
 
-    /// Returns the call, up to `call`, in which `read` arrived at its server.
     pub(super) fn read_arrival(&self, call: &Record, read: u64) -> Option<&Record> {
         self.up_to(call)
             .find(|record| record.trigger == Trigger::ClientRead(read))
@@ -211,7 +210,7 @@ impl<'a> History<'a> {
     /// Returns whether the code measures its election timeout itself, with a timer that only wakes
     /// it up. The delays that it passes to `setTimer` are then not its timeouts.
     pub(super) fn polls_timeout(&self) -> bool {
-        // The states in which a server has ignored its election timer.
+        // The situations in which a server has ignored its election timer.
         let mut idle = BTreeSet::new();
         for call in &self.calls {
             let is_candidate = call.before.role == Role::Candidate;
@@ -221,6 +220,8 @@ impl<'a> History<'a> {
                 idle.insert(state);
             }
 
+            // Polling shows as a campaign on a heartbeat tick, or on a timeout like one that was
+            // ignored before.
             let is_poll = call.is_tick() || (call.is_timeout() && idle.contains(&state));
             if is_poll && call.is_campaign() {
                 return true;
@@ -235,14 +236,14 @@ impl<'a> History<'a> {
         &self,
         replies: impl IntoIterator<Item = &'r Record>,
     ) -> Option<Vec<&'r Record>> {
-        let mut peers = BTreeSet::new();
-        let quorum: Vec<_> = replies
-            .into_iter()
-            .filter(|reply| peers.insert(reply.peer()))
-            .take(self.majority() - 1)
-            .collect();
-        if quorum.len() + 1 < self.majority() {
-            return None;
+        let needed = self.majority() - 1;
+        let mut replies = replies.into_iter();
+        let mut quorum: Vec<&Record> = Vec::new();
+        while quorum.len() < needed {
+            let reply = replies.next()?;
+            if quorum.iter().all(|earlier| earlier.peer() != reply.peer()) {
+                quorum.push(reply);
+            }
         }
         Some(quorum)
     }
@@ -412,7 +413,6 @@ impl Record {
         }
     }
 
-    /// Returns the sender of the reply, and the request that it answers.
     fn answered_request(&self) -> Option<(ServerId, &Rpc)> {
         match &self.trigger {
             Trigger::Reply { from, request, .. } => Some((*from, &request.rpc)),
@@ -441,7 +441,6 @@ impl Record {
         }
     }
 
-    /// Returns the request of `onRequestVoteReply`.
     pub(super) fn vote_reply(&self) -> Option<&RequestVote> {
         match self.answered_request()? {
             (_, Rpc::RequestVote(request)) => Some(request),
@@ -490,6 +489,7 @@ impl Record {
 
     /// Returns whether the call receives any success for its own term.
     pub(super) fn receives_confirmation(&self) -> bool {
+        // Every request covers index 0.
         self.receives_ack(0)
     }
 
@@ -564,7 +564,6 @@ impl Record {
         self.applied().any(|applied| applied == index)
     }
 
-    /// Returns the indexes that the call applies.
     pub(super) fn applied(&self) -> impl Iterator<Item = u64> {
         self.effects.iter().filter_map(|effect| match effect.kind {
             EffectKind::Apply(index, _) => Some(index),

@@ -4,7 +4,7 @@ use raftworks_sim::{Role, ServerId};
 use raftworks_view::describe::servers;
 
 use super::history::{History, Record};
-use super::panel::{role_value, vote_value};
+use super::panel::{Variable, role_value, vote_value};
 use super::story::{Cause, Story, Target, cause, story};
 use super::stuck;
 use super::text::escape;
@@ -12,7 +12,6 @@ use crate::api::{State, Timer, Trigger, command_text};
 use crate::check::{Mistake, Persistent};
 use crate::t;
 
-/// The length at which a handler's return value is cut off.
 const MAX_RESULT_CHARS: usize = 40;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) -> Story {
@@ -24,7 +23,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         Mistake::DeposedByStaleRequest => {
             let term = call.before.term;
             story!(call, "leader-resigns", "rule-terms", term)
-                .flagging("role")
+                .flagging(Variable::Role)
                 .after(history.election(call))
         }
         Mistake::WrongField {
@@ -94,9 +93,14 @@ pub(super) fn result(call: &Record) -> String {
     format!("`{}`", escape(&json.replace(char::is_control, " ")))
 }
 
+fn message_sender(call: &Record) -> ServerId {
+    call.peer()
+        .expect("this mistake occurs only while handling a message")
+}
+
 fn term_ignored(history: &History<'_>, call: &Record, higher: u64) -> Story {
     let term = call.after.term;
-    let peer = call.peer().unwrap_or(call.server);
+    let peer = message_sender(call);
     let has_moved = term != call.before.term;
     let adoption = history
         .sender(call)
@@ -111,7 +115,7 @@ fn term_ignored(history: &History<'_>, call: &Record, higher: u64) -> Story {
         peer,
         has_moved
     )
-    .flagging("currentTerm")
+    .flagging(Variable::CurrentTerm)
     .after(adoption)
     .with_context()
 }
@@ -124,7 +128,7 @@ fn candidate_kept_role(history: &History<'_>, call: &Record) -> Story {
         .find(|record| record.is_campaign() && record.position < call.position);
 
     story!(call, "candidate-keeps-role", "rule-terms", old, term)
-        .flagging("role")
+        .flagging(Variable::Role)
         .after(campaign)
 }
 
@@ -137,7 +141,7 @@ fn stayed_candidate(history: &History<'_>, call: &Record, leader: ServerId) -> S
         .find(|record| record.is_elected() && record.after.term == term);
 
     story!(call, "stays-candidate", "rule-follow", leader, role, term)
-        .flagging("role")
+        .flagging(Variable::Role)
         .after(campaign)
         .after(election)
 }
@@ -155,13 +159,14 @@ fn wrong_field(call: &Record, rpc: &str, field: &str, found: u64, expected: u64)
     .marking(Target::Sent(field.to_owned()));
     match rpc {
         "RequestVote" => story.with_rule(t!("rule-vote-fields")),
+        // AppendEntries is the only other RPC whose fields are checked.
         _ => story,
     }
 }
 
 fn stale_request(history: &History<'_>, call: &Record, old: u64) -> Story {
     let term = call.before.term;
-    let peer = call.peer().unwrap_or(call.server);
+    let peer = message_sender(call);
     story!(call, "stale-request", "rule-stale-request", old, term, peer)
         .after(history.adoption(call, term))
         .with_context()
@@ -175,7 +180,7 @@ fn vote_not_recorded(call: &Record, candidate: ServerId) -> Story {
     } else {
         story!(call, "vote-not-recorded", "rule-one-vote", vote, candidate)
     };
-    story.flagging("votedFor").marking(Target::Handler)
+    story.flagging(Variable::VotedFor).marking(Target::Handler)
 }
 
 fn vote_forgotten(history: &History<'_>, call: &Record, candidate: ServerId) -> Story {
@@ -186,7 +191,7 @@ fn vote_forgotten(history: &History<'_>, call: &Record, candidate: ServerId) -> 
     });
     story!(call, "vote-forgotten", "rule-one-vote", term, candidate)
         .after(vote)
-        .flagging("votedFor")
+        .flagging(Variable::VotedFor)
 }
 
 /// Blames the call in which the election timer was stopped or fired for the last time.
@@ -219,7 +224,7 @@ fn created_wrongly(call: &Record, index: u64) -> Story {
         let role = role_value(call.after.role);
         story!(call, "entry-without-leader", "rule-command", index, role)
     };
-    story.flagging("log")
+    story.flagging(Variable::Log)
 }
 
 fn wrong_command(call: &Record, index: u64) -> Story {
@@ -233,7 +238,8 @@ fn wrong_command(call: &Record, index: u64) -> Story {
 fn command_not_appended(call: &Record) -> Story {
     let last = call.after.log.last_index();
     let has_grown = last > call.before.log.last_index();
-    let story = story!(call, "command-not-appended", "rule-command", has_grown).flagging("log");
+    let story =
+        story!(call, "command-not-appended", "rule-command", has_grown).flagging(Variable::Log);
 
     if call
         .sent_appends()
@@ -247,16 +253,16 @@ fn command_not_appended(call: &Record) -> Story {
 }
 
 fn mismatch(history: &History<'_>, call: &Record) -> Story {
-    let Some((_, request)) = call.append_request() else {
-        return Story::default();
-    };
+    let (_, request) = call
+        .append_request()
+        .expect("a mismatch occurs only in AppendEntries");
     let index = request.prev_log_index;
     let expected = request.prev_log_term;
     let log = &call.before.log;
     let is_heartbeat = request.entries.is_empty();
 
     let story = if !call.agrees() {
-        story!(call, "mismatch-stored", "rule-consistency").flagging("log")
+        story!(call, "mismatch-stored", "rule-consistency").flagging(Variable::Log)
     } else if let Some(found) = log.term_at(index) {
         story!(
             call,
@@ -306,7 +312,7 @@ fn not_stored(history: &History<'_>, call: &Record, index: u64) -> Story {
 
     story
         .after_entry(history, index, theirs)
-        .flagging("log")
+        .flagging(Variable::Log)
         .with_context()
 }
 
@@ -342,7 +348,7 @@ fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
             }
         }
     };
-    story.flagging("log").with_context()
+    story.flagging(Variable::Log).with_context()
 }
 
 /// Completes the story of a call that has removed the entry at `index`.
@@ -358,7 +364,7 @@ pub(super) fn removal(history: &History<'_>, call: &Record, index: u64, story: S
     };
     story
         .after_entry(history, index, log.get(index))
-        .flagging("log")
+        .flagging(Variable::Log)
         .with_context()
 }
 
@@ -377,7 +383,7 @@ pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) 
         .after_entry(history, index, entry)
         .after(history.before(call).find(is_rival))
         .after(history.election(call))
-        .flagging("commitIndex")
+        .flagging(Variable::CommitIndex)
         .with_context()
 }
 
@@ -403,7 +409,7 @@ fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) 
 
 /// A persistent variable, with descriptions of its value in memory and on the disk.
 struct Comparison {
-    name: &'static str,
+    flagged: Variable,
     memory: String,
     disk: String,
 }
@@ -412,14 +418,14 @@ fn compare(variable: Persistent, state: &State) -> Comparison {
     let saved = state.saved.as_deref();
     match variable {
         Persistent::Term => Comparison {
-            name: "currentTerm",
+            flagged: Variable::CurrentTerm,
             memory: state.term.to_string(),
             disk: saved.map_or(0, |saved| saved.term).to_string(),
         },
         Persistent::Vote => {
             let describe = |vote| format!("`{}`", vote_value(vote));
             Comparison {
-                name: "votedFor",
+                flagged: Variable::VotedFor,
                 memory: describe(state.voted_for),
                 disk: describe(saved.and_then(|saved| saved.voted_for)),
             }
@@ -430,7 +436,7 @@ fn compare(variable: Persistent, state: &State) -> Comparison {
                 None => t!("phrase-no-entry", index),
             };
             Comparison {
-                name: "log",
+                flagged: Variable::Log,
                 memory: describe(state.log.term_at(index)),
                 disk: describe(saved.and_then(|saved| saved.log.term_at(index))),
             }
@@ -439,7 +445,12 @@ fn compare(variable: Persistent, state: &State) -> Comparison {
 }
 
 fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
-    let Comparison { name, memory, disk } = compare(variable, &call.after);
+    let Comparison {
+        flagged,
+        memory,
+        disk,
+    } = compare(variable, &call.after);
+    let name = flagged.name();
 
     let changes = |record: &Record| match variable {
         Persistent::Term => record.before.term != record.after.term,
@@ -465,29 +476,37 @@ fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Stor
     } else {
         t!("outcome-saves").to_owned()
     };
+
+    // Selects the variant of the message: what the server did that relied on the unsaved value.
     let action = match variable {
         _ if call.reply.is_some() && call.message_term().is_some() => "reply",
         Persistent::Log(_) => "commit",
-        _ => "request",
+        Persistent::Term | Persistent::Vote => "request",
     };
 
     story!(call, "not-saved", "rule-save", name, memory, disk, action)
         .because(cause)
         .after_outcome(culprit, outcome)
-        .flagging(name)
+        .flagging(flagged)
         .marking(Target::Handler)
 }
 
 fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
+    // Compare with the disk that the server started from, which `onStart` may have overwritten.
     let mut state = State::clone(&call.after);
     state.saved.clone_from(&call.before.saved);
-    let Comparison { name, memory, disk } = compare(variable, &state);
+    let Comparison {
+        flagged,
+        memory,
+        disk,
+    } = compare(variable, &state);
+    let name = flagged.name();
 
     let mut story = story!(call, "not-restored", "rule-restore", name, memory, disk);
     if let Some(save) = history.up_to(call).skip(1).find(|record| record.saves()) {
         story = story.after_outcome(save, t!("outcome-saves"));
     }
-    story.flagging(name).with_context()
+    story.flagging(flagged).with_context()
 }
 
 fn unconfirmed_read(history: &History<'_>, call: &Record, read: u64) -> Story {

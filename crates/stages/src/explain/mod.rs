@@ -27,6 +27,7 @@ mod violations;
 use std::ops::RangeInclusive;
 
 use history::History;
+use panel::Variable;
 pub use panel::{
     CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue, call_panel, event_caption,
     server_panel,
@@ -65,8 +66,8 @@ pub struct Explanation {
     pub label: RunLabel,
     /// The code to mark for the failing step, unless that step has no call.
     pub mark: Option<Mark>,
-    /// The variable that the failing call got wrong, as named in JavaScript.
-    variable: Option<&'static str>,
+    /// The variable that the failing call got wrong.
+    variable: Option<Variable>,
     language: SourceLanguage,
 }
 
@@ -124,6 +125,8 @@ impl Explanation {
             (Problem::Error(error), Some(call)) => errors::explain(&history, call, error),
             (&Problem::Mistake(mistake), Some(call)) => mistakes::explain(&history, call, mistake),
             (Problem::Violation(violation), _) => violations::explain(&history, violation),
+            // This is `Problem::Flood`. The runner gives an error, a mistake or an unstable leader the
+            // call in which it occurred.
             _ => errors::flood(&history),
         };
         Some(story.finish(&history, source))

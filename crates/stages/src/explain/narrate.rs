@@ -65,19 +65,17 @@ pub(super) fn entries(first: u64, last: u64) -> String {
 /// Describes the trigger of `call`. The server is the subject, so that "It" may follow.
 pub(super) fn trigger(history: &History<'_>, call: &Record) -> String {
     let server = call.server;
-    let Some((from, name)) = call.peer().zip(message(call)) else {
-        let is_first = history.up_to(call).nth(1).is_none();
-        return match call.trigger {
-            Trigger::Start if is_first => t!("step-starts", server),
-            Trigger::Start => t!("step-restarts", server),
-            Trigger::ElectionTimeout { .. } => t!("step-times-out", server),
-            Trigger::ClientRequest(_) => t!("step-command", server),
-            Trigger::ClientRead(_) => t!("step-read", server),
-            _ => t!("step-heartbeat-due", server),
-        };
+    let from = match call.trigger {
+        Trigger::Request { from, .. } | Trigger::Reply { from, .. } => from,
+        Trigger::Start if history.up_to(call).nth(1).is_none() => return t!("step-starts", server),
+        Trigger::Start => return t!("step-restarts", server),
+        Trigger::ElectionTimeout { .. } => return t!("step-times-out", server),
+        Trigger::HeartbeatTimeout => return t!("step-heartbeat-due", server),
+        Trigger::ClientRequest(_) => return t!("step-command", server),
+        Trigger::ClientRead(_) => return t!("step-read", server),
     };
 
-    let message = name.any;
+    let message = message(call).expect("a request or reply has a name").any;
     if history.is_duplicate(call) {
         return t!("step-receives-again", server, message, from);
     }

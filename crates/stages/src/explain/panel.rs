@@ -14,7 +14,6 @@ use crate::{Replay, t};
 const MAX_CONSOLE_LINES: usize = 200;
 /// The length at which a value is cut off.
 const MAX_VALUE_CHARS: usize = 160;
-/// The number of fields that a row has at most.
 const MAX_FIELDS: usize = 16;
 /// The fields of Figure 2, in its order.
 const FIELD_ORDER: [&str; 12] = [
@@ -31,17 +30,47 @@ const FIELD_ORDER: [&str; 12] = [
     "votedFor",
     "log",
 ];
-/// The variables that a panel may show, in order.
-const VARIABLES: [&str; 8] = [
-    "role",
-    "currentTerm",
-    "votedFor",
-    "votes",
-    "log",
-    "commitIndex",
-    "matchIndex",
-    "nextIndex",
-];
+
+/// A top-level variable of the learner's code.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Variable {
+    Role,
+    CurrentTerm,
+    VotedFor,
+    Votes,
+    Log,
+    CommitIndex,
+    MatchIndex,
+    NextIndex,
+}
+
+impl Variable {
+    /// In the order of a panel's rows.
+    const ALL: [Variable; 8] = [
+        Variable::Role,
+        Variable::CurrentTerm,
+        Variable::VotedFor,
+        Variable::Votes,
+        Variable::Log,
+        Variable::CommitIndex,
+        Variable::MatchIndex,
+        Variable::NextIndex,
+    ];
+
+    /// Returns the name in JavaScript.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Variable::Role => "role",
+            Variable::CurrentTerm => "currentTerm",
+            Variable::VotedFor => "votedFor",
+            Variable::Votes => "votes",
+            Variable::Log => "log",
+            Variable::CommitIndex => "commitIndex",
+            Variable::MatchIndex => "matchIndex",
+            Variable::NextIndex => "nextIndex",
+        }
+    }
+}
 
 /// One call of a handler, ready for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -171,7 +200,7 @@ impl CallPanel {
     pub(super) fn new(
         replay: &Replay,
         position: usize,
-        wrong: Option<&str>,
+        wrong: Option<Variable>,
         language: SourceLanguage,
     ) -> Option<CallPanel> {
         let call = replay.calls.get(position)?;
@@ -180,8 +209,7 @@ impl CallPanel {
         let title = t!("panel-title", server, handler, time = millis(call.time));
 
         let mut rows = arguments(call);
-        rows.push(effects(call));
-        rows.retain(|row| !row.fields.is_empty());
+        rows.extend(effects(call));
         for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
             field.name = field.name.as_deref().map(|name| language.name(name));
             // In Go, `null` stands for a different zero value in each place.
@@ -223,12 +251,16 @@ impl std::fmt::Display for StateValue {
 /// Formats the fields as in `term: 1, success: true`, without the label.
 impl std::fmt::Display for PanelRow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let fields = self.fields.iter().map(|field| match &field.name {
-            Some(name) => format!("{name}: {}", field.value),
-            None => field.value.clone(),
-        });
-        f.write_str(&join(fields, ", "))
+        f.write_str(&join_fields(&self.fields))
     }
+}
+
+fn join_fields(fields: &[Field]) -> String {
+    let texts = fields.iter().map(|field| match &field.name {
+        Some(name) => format!("{name}: {}", field.value),
+        None => field.value.clone(),
+    });
+    join(texts, ", ")
 }
 
 fn millis(time: Time) -> String {
@@ -245,8 +277,9 @@ fn plain(value: String) -> Field {
 
 fn arguments(call: &Call) -> Vec<PanelRow> {
     let result = |label| match &call.after {
-        Err(_) if call.result.is_null() => row(label, Vec::new()),
-        _ => row(label, fields(&call.result)),
+        // The handler may not have returned at all, so `null` would mislead.
+        Err(_) if call.result.is_null() => None,
+        _ => Some(row(label, fields(&call.result))),
     };
     let peer = |id: &ServerId| row(t!("panel-peer"), vec![plain(id.to_string())]);
 
@@ -258,7 +291,8 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
         Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => Vec::new(),
         Trigger::Request { from, request } => {
             let request_row = row(t!("panel-request"), fields(&request.json));
-            let mut rows = vec![request_row, result(t!("panel-reply"))];
+            let mut rows = vec![request_row];
+            rows.extend(result(t!("panel-reply")));
             // Only the requests of Figure 2 name their sender in a field.
             if request.rpc.term().is_none() {
                 rows.push(peer(from));
@@ -274,19 +308,24 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
             row(t!("panel-request"), fields(&request.json)),
             peer(from),
         ],
-        Trigger::ClientRequest(command) => vec![
-            row(t!("panel-command"), fields(&command_text(*command).into())),
-            result(t!("panel-result")),
-        ],
-        Trigger::ClientRead(read) => vec![
-            row(t!("panel-read"), vec![plain(read.to_string())]),
-            result(t!("panel-result")),
-        ],
+        Trigger::ClientRequest(command) => {
+            let mut rows = vec![row(
+                t!("panel-command"),
+                fields(&command_text(*command).into()),
+            )];
+            rows.extend(result(t!("panel-result")));
+            rows
+        }
+        Trigger::ClientRead(read) => {
+            let mut rows = vec![row(t!("panel-read"), vec![plain(read.to_string())])];
+            rows.extend(result(t!("panel-result")));
+            rows
+        }
     }
 }
 
-/// Summarizes the calls to our API in one row.
-fn effects(call: &Call) -> PanelRow {
+/// Summarizes the calls to our API in one row, unless there are none besides console output.
+fn effects(call: &Call) -> Option<PanelRow> {
     let mut parts: Vec<String> = Vec::new();
     for effect in &call.effects {
         let Some(part) = describe_effect(call, &effect.kind) else {
@@ -301,8 +340,11 @@ fn effects(call: &Call) -> PanelRow {
         }
     }
 
+    if parts.is_empty() {
+        return None;
+    }
     let fields = parts.into_iter().map(plain).collect();
-    row(t!("panel-effects"), fields)
+    Some(row(t!("panel-effects"), fields))
 }
 
 /// Describes an effect other than console output. All requests with one name get the same text,
@@ -360,7 +402,9 @@ fn display(value: &Value) -> String {
             let items = items.iter().take(MAX_VALUE_CHARS).map(display);
             format!("[{}]", join(items, ", "))
         }
-        Value::Object(object) if !object.is_empty() => format!("{{{}}}", row("", fields(value))),
+        Value::Object(object) if !object.is_empty() => {
+            format!("{{{}}}", join_fields(&fields(value)))
+        }
         _ => value.to_string(),
     })
 }
@@ -396,28 +440,26 @@ fn console(calls: &[Call], server: ServerId) -> Vec<ConsoleLine> {
     lines
 }
 
-/// Lists the variables that matter in `call`, and the `wrong` one.
-fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<StateRow> {
+fn state(call: &Call, wrong: Option<Variable>, language: SourceLanguage) -> Vec<StateRow> {
     let before = (call.trigger != Trigger::Start).then_some(&*call.before);
     let after = call.after.as_deref().ok();
 
     let mut rows = Vec::new();
-    for name in VARIABLES {
+    for variable in Variable::ALL {
         let row = StateRow {
-            name: language.name(name),
-            before: before.map(|state| variable(state, name, language)),
-            after: after.map(|state| variable(state, name, language)),
-            is_wrong: wrong == Some(name),
+            name: language.name(variable.name()),
+            before: before.map(|state| value_of(variable, state, language)),
+            after: after.map(|state| value_of(variable, state, language)),
+            is_wrong: wrong == Some(variable),
         };
-        if row.is_wrong || is_relevant(call, name, &row) {
+        if row.is_wrong || is_relevant(call, variable, &row) {
             rows.push(row);
         }
     }
     rows
 }
 
-/// Returns whether to show `row`, which has the variable that JavaScript calls `name`.
-fn is_relevant(call: &Call, name: &str, row: &StateRow) -> bool {
+fn is_relevant(call: &Call, variable: Variable, row: &StateRow) -> bool {
     let is_election = match &call.trigger {
         Trigger::ElectionTimeout { .. } => true,
         // The name also covers a pre-vote, which is decoded as a custom RPC.
@@ -431,29 +473,31 @@ fn is_relevant(call: &Call, name: &str, row: &StateRow) -> bool {
         if matches!(request.rpc, Rpc::AppendEntries(_)));
     let has_votes = call.after.as_ref().is_ok_and(|state| state.votes.is_some());
 
-    match name {
-        "votedFor" => is_election || row.before.is_none() || row.has_changed(),
-        "votes" => is_election && !is_request && has_votes,
-        "matchIndex" => is_append_reply && !call.before.match_index.is_empty(),
-        "nextIndex" => is_append_reply && !call.before.next_index.is_empty(),
-        _ => true,
+    match variable {
+        Variable::VotedFor => is_election || row.before.is_none() || row.has_changed(),
+        Variable::Votes => is_election && !is_request && has_votes,
+        Variable::MatchIndex => is_append_reply && !call.before.match_index.is_empty(),
+        Variable::NextIndex => is_append_reply && !call.before.next_index.is_empty(),
+        Variable::Role | Variable::CurrentTerm | Variable::Log | Variable::CommitIndex => true,
     }
 }
 
-fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
-    StateValue::Text(match name {
-        "role" => role_value(state.role).to_owned(),
-        "currentTerm" => state.term.to_string(),
-        "votedFor" => language.name(&vote_value(state.voted_for)),
-        "votes" => printable(state.votes.as_deref().unwrap_or("undefined")),
-        "log" => {
+fn value_of(variable: Variable, state: &State, language: SourceLanguage) -> StateValue {
+    StateValue::Text(match variable {
+        Variable::Role => role_value(state.role).to_owned(),
+        Variable::CurrentTerm => state.term.to_string(),
+        Variable::VotedFor => language.name(&vote_value(state.voted_for)),
+        Variable::Votes => printable(state.votes.as_deref().unwrap_or("undefined")),
+        Variable::Log => {
             let terms = state.log.entries().iter().map(|entry| entry.term).collect();
             return StateValue::Log(terms);
         }
-        "commitIndex" => state.commit_index.to_string(),
-        _ if state.role != Role::Leader => t!("panel-not-leader").to_owned(),
-        "nextIndex" => indexes(&state.next_index),
-        _ => indexes(&state.match_index),
+        Variable::CommitIndex => state.commit_index.to_string(),
+        Variable::MatchIndex | Variable::NextIndex if state.role != Role::Leader => {
+            t!("panel-not-leader").to_owned()
+        }
+        Variable::MatchIndex => indexes(&state.match_index),
+        Variable::NextIndex => indexes(&state.next_index),
     })
 }
 
@@ -467,6 +511,7 @@ pub(super) fn role_value(role: Role) -> &'static str {
     match role {
         Role::Leader => "leader",
         Role::Candidate => "candidate",
+        // The decoder accepts only these three roles.
         _ => "follower",
     }
 }

@@ -182,7 +182,9 @@ pub fn progress_text(progress: &Progress) -> String {
             // The scenarios precede the seeds, unless a seed is the last failure.
             Origin::Seed(seed) if done == 0 => t!("progress-retry", seed),
             Origin::Seed(seed) => {
-                let seeds = total.saturating_sub(done + 1) + seed as usize;
+                // The seeds are consecutive and come last, so `seeds` is the highest one.
+                let remaining = total.saturating_sub(done + 1);
+                let seeds = seed as usize + remaining;
                 t!("progress-seed", seed, seeds)
             }
         },
@@ -199,7 +201,7 @@ pub fn trial_title(trial: &Trial) -> String {
     }
 }
 
-/// Returns the title of the hand-written scenario `key`.
+/// Returns the title of the hand-written scenario `key`, or `key` itself if there is no such scenario.
 pub fn scenario_title(key: &str) -> &str {
     macro_rules! titles {
         ($($key:literal)+) => {
@@ -220,7 +222,6 @@ pub fn scenario_title(key: &str) -> &str {
     )
 }
 
-/// Describes the notes of `pass`, followed by its inconclusive scenarios and seeds.
 fn pass_notes(pass: &Totals) -> Vec<String> {
     let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
 

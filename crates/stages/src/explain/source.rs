@@ -161,12 +161,12 @@ fn is_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
-/// Returns whether `line` starts a definition of the function `name`.
 fn defines(line: &str, name: &str) -> bool {
     line.match_indices(name).any(|(at, _)| {
         let before = &line[..at];
         let after = &line[at + name.len()..];
         let keyword = before.trim_end().rsplit(|c| !is_word(c)).next();
+        // Go: `func (r *Raft) Name(`.
         let is_method = before.starts_with("func") && before.trim_end().ends_with(')');
         let is_declared = match keyword {
             Some("function" | "def" | "func") => true,
@@ -247,6 +247,7 @@ fn blank_out_text(source: &str, delimiters: &[Delimiters]) -> String {
 
 /// Returns the length of a comment or string up to and including `close`.
 fn text_length(text: &str, close: &str) -> usize {
+    // A comment has no escapes, and an unclosed `"` or `'` ends with its line.
     let is_comment = matches!(close, "\n" | "*/");
     let is_one_line = matches!(close, "\"" | "'");
 
@@ -271,6 +272,7 @@ mod tests {
 
     #[test]
     fn finds_javascript_functions_in_every_style() {
+        // Each source has the lines of `onStart`, counting from 1.
         for (source, expected) in [
             (
                 "\nfunction onStart({ a,\n b }) {\n f();\n}\nf();",
@@ -295,6 +297,7 @@ mod tests {
     #[test]
     fn finds_an_argument_only_within_its_call() {
         let source = "send(a, b, {\n terms: 1,\n term: 2,\n last: 3,\n});\npost({\n term,\n});";
+        // The call to `send` is on lines 1 to 5, and line 7 belongs to another call.
         assert_eq!(argument_line(source, 4, "term"), 3);
         assert_eq!(argument_line(source, 4, "missing"), 1);
         assert_eq!(argument_line(source, 7, "term"), 7);

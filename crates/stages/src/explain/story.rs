@@ -12,6 +12,7 @@ use raftworks_view::describe::{capitalize, servers};
 use raftworks_view::i18n::Catalog;
 
 use super::history::{History, Record};
+use super::panel::Variable;
 use super::source::{SourceLanguage, argument_line};
 use super::{
     Explanation, Highlights, Hint, MAX_VISIBLE_STEPS, Mark, RunLabel, Step, Text, handler_lines,
@@ -63,7 +64,8 @@ macro_rules! cause {
 pub(super) use cause;
 pub(super) use story;
 
-/// A diagnosis. Its texts are messages whose code is still enclosed in backticks.
+/// A diagnosis. Its texts are messages whose code is still enclosed in backticks. [`Story::finish`]
+/// turns it into an [`Explanation`].
 #[derive(Default)]
 pub(super) struct Story {
     /// The position of the failing call, if there is one.
@@ -74,13 +76,16 @@ pub(super) struct Story {
     pub(super) step: String,
     /// The server's label in the cluster view.
     pub(super) mark: String,
+    /// With `rule`, this makes up the [`Hint`].
     pub(super) question: String,
     pub(super) rule: &'static str,
     pub(super) quote: Option<String>,
     pub(super) property: Option<Property>,
-    pub(super) variable: Option<&'static str>,
+    /// The variable to flag in the call panel.
+    pub(super) variable: Option<Variable>,
     pub(super) target: Target,
     pub(super) key_steps: Vec<KeyStep>,
+    /// See [`Story::with_context`].
     pub(super) has_context: bool,
 }
 
@@ -165,7 +170,7 @@ impl Story {
     }
 
     /// Flags `variable` in the call panel.
-    pub(super) fn flagging(self, variable: &'static str) -> Story {
+    pub(super) fn flagging(self, variable: Variable) -> Story {
         let variable = Some(variable);
         Story { variable, ..self }
     }
@@ -281,7 +286,8 @@ impl Story {
         steps
     }
 
-    /// Describes the failing step. `is_old` tells whether a step before it delays its message.
+    /// Describes the failing step. `is_old` tells whether an earlier step says that the network
+    /// delays the message that `call` handles.
     fn failing_draft(&self, history: &History<'_>, call: Option<&Record>, is_old: bool) -> Draft {
         let Some(call) = call else {
             return Draft {
@@ -391,6 +397,7 @@ fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
         .filter(|call| call.moment < last && call.is_elected())
         .map(|call| Draft::new(call, narrate::call(history, call)));
 
+    // A key step may already describe the same election, in the same words.
     let is_told = |draft: &Draft| drafts.iter().any(|other| other.text.contains(&draft.text));
     let (mut earlier, mut between): (Vec<_>, Vec<_>) = fault_drafts
         .chain(election_drafts)

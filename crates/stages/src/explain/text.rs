@@ -51,7 +51,8 @@ impl Text {
         &self.0
     }
 
-    /// Turns the name of `property` into a span of its own.
+    /// Turns the first mention of `property` into a span of its own. Each translation decides where
+    /// in its sentence the name goes, so it has to be searched for.
     pub(super) fn with_property(mut self, property: Property) -> Text {
         let found = self.0.iter().enumerate().find_map(|(index, span)| {
             let Span::Plain(text) = span else { return None };

@@ -8,7 +8,7 @@ use raftworks_view::i18n::join;
 use super::history::{History, Record};
 use super::mistakes::{old_term_commit, removal};
 use super::narrate::entries;
-use super::panel::role_value;
+use super::panel::{Variable, role_value};
 use super::story::{Cause, Story, cause, story};
 use crate::api::{State, Trigger};
 use crate::t;
@@ -24,7 +24,7 @@ pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
     }
 }
 
-/// Returns the rules of the stages that uphold `property`.
+/// Returns the rules of the stages that uphold `property`, or none if no rule is specific to it.
 pub fn related_rules(property: Property) -> Vec<&'static str> {
     match property {
         Property::OneVotePerTerm => vec![t!("rule-one-vote")],
@@ -66,12 +66,13 @@ fn wrong_start(history: &History<'_>) -> Option<Story> {
         .iter()
         .take_while(|call| call.moment == 0)
         .find_map(|call| {
-            let (name, value) = match (call.after.role, call.after.commit_index) {
-                (Role::Leader, _) => ("role", "\"leader\"".to_owned()),
+            let (variable, value) = match (call.after.role, call.after.commit_index) {
+                (Role::Leader, _) => (Variable::Role, "\"leader\"".to_owned()),
                 (_, 0) => return None,
-                (_, index) => ("commitIndex", index.to_string()),
+                (_, index) => (Variable::CommitIndex, index.to_string()),
             };
-            Some(story!(call, "wrong-start", "rule-variables", name, value).flagging(name))
+            let name = variable.name();
+            Some(story!(call, "wrong-start", "rule-variables", name, value).flagging(variable))
         })
 }
 
@@ -119,12 +120,12 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             )
             .after_entry(history, index, call.before.log.get(index))
             .after(history.sender(call))
-            .flagging("votedFor")
+            .flagging(Variable::VotedFor)
         }
         ViolationDetail::LeadsWithoutQuorum { term, .. }
             if (call.before.role, call.after.role) == (Role::Leader, Role::Leader) =>
         {
-            story!(call, "leader-of-other-term", "rule-terms", term).flagging("role")
+            story!(call, "leader-of-other-term", "rule-terms", term).flagging(Variable::Role)
         }
         ViolationDetail::LeadsWithoutQuorum { leader, .. } if leader == call.server => {
             no_quorum(history, call)
@@ -136,7 +137,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
         } if call.trigger != Trigger::Start && server == call.server => {
             story!(call, "term-decreased", "rule-terms", term, before)
                 .after(history.adoption(call, before.0))
-                .flagging("currentTerm")
+                .flagging(Variable::CurrentTerm)
         }
         ViolationDetail::LeaderRemoved { leader, index, .. } if leader == call.server => {
             let story = story!(call, "leader-removed", "rule-append-only", index);
@@ -158,7 +159,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             before,
         } if server == call.server => out_of_order(history, call, index.0, before.0),
         ViolationDetail::CommitUnjustified { server, commit, .. } if server == call.server => {
-            early_commit(history, call, commit.0)?.flagging("commitIndex")
+            early_commit(history, call, commit.0)?.flagging(Variable::CommitIndex)
         }
         ViolationDetail::IndicesOutOfOrder {
             server,
@@ -202,7 +203,7 @@ fn two_leaders(history: &History<'_>, call: &Record, term: u64, first: ServerId)
         .find(|record| record.is_elected() && record.after.term == term);
     story!(call, "two-leaders", "rule-majority", term, first)
         .after(election)
-        .flagging("role")
+        .flagging(Variable::Role)
 }
 
 fn applied_differently(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
@@ -220,11 +221,10 @@ fn applied_differently(history: &History<'_>, call: &Record, index: u64) -> Opti
         follower_commit(call, story)
             .after_entry(history, index, call.after.log.get(index))
             .after_outcome(first, t!("outcome-applies-other", index))
-            .flagging("commitIndex"),
+            .flagging(Variable::CommitIndex),
     )
 }
 
-/// Adds the step in which the server of `call` last stepped down, if it ever has.
 fn after_stepping_down(history: &History<'_>, call: &Record, story: Story) -> Story {
     let step_down = history
         .up_to(call)
@@ -263,7 +263,7 @@ fn two_votes(
         second = name(second)
     )
     .after(vote)
-    .flagging("votedFor");
+    .flagging(Variable::VotedFor);
 
     if second == call.server {
         story
@@ -286,10 +286,10 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
         .filter(|record| record.receives_vote(term))
         .collect();
     let mut voters = call.with_peers(votes.iter().copied());
-    if calls
+    let has_own_vote = calls
         .iter()
-        .all(|record| record.after.voted_for != Some(call.server))
-    {
+        .any(|record| record.after.voted_for == Some(call.server));
+    if !has_own_vote {
         voters.retain(|&voter| voter != call.server);
     }
 
@@ -307,11 +307,12 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     )
     .after(calls.first().copied())
     .after(votes.iter().copied())
-    .flagging("role");
+    .flagging(Variable::Role);
 
     if call.before.role == Role::Follower {
         return story.because(cause!("cause-not-a-candidate"));
     }
+    // The server's own vote needs no reply, so as many replies as voters suggest a duplicate.
     if count > 0 && votes.len() >= count {
         return story.because(cause!("cause-duplicate-vote"));
     }
@@ -355,7 +356,7 @@ fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
     Some(
         story
             .after_entry(history, index, Some(entry))
-            .flagging("log"),
+            .flagging(Variable::Log),
     )
 }
 
@@ -386,6 +387,7 @@ fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> 
     let mut all: Vec<u64> = matches.chain([call.after.log.last_index()]).collect();
     all.sort_unstable();
 
+    // In ascending order, the index at this position is the highest that a majority has.
     let position = history.size() - history.majority();
     let mut as_text = all.clone();
     as_text.sort_by_key(u64::to_string);
@@ -451,7 +453,7 @@ fn commit_beyond_log(call: &Record) -> Story {
         commit,
         last
     );
-    follower_commit(call, story).flagging("commitIndex")
+    follower_commit(call, story).flagging(Variable::CommitIndex)
 }
 
 /// Adds the part of the request that does not justify the new `commitIndex`.
@@ -477,13 +479,12 @@ fn follower_commit(call: &Record, story: Story) -> Story {
 }
 
 fn wrong_match(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
-    let story =
-        story!(call, "wrong-match", "rule-progress", follower, index).flagging("matchIndex");
+    let story = story!(call, "wrong-match", "rule-progress", follower, index)
+        .flagging(Variable::MatchIndex);
     let entry = call.after.log.get(index);
     with_match_cause(history, call, follower, index, story).after_entry(history, index, entry)
 }
 
-/// Adds the reason why `call` had no grounds to set the `matchIndex` of `follower` to `index`.
 fn with_match_cause(
     history: &History<'_>,
     call: &Record,

@@ -17,6 +17,7 @@ pub struct QuickJs {
     // This must be dropped before the context.
     functions: Persistent<Object<'static>>,
     context: Context,
+    /// The calls of the interrupt handler during the current [`Engine::invoke`].
     interrupts: Rc<Cell<u32>>,
 }
 
@@ -31,8 +32,11 @@ impl QuickJs {
 
         let interrupts = Rc::new(Cell::new(0));
         let count = Rc::clone(&interrupts);
-        let is_exhausted = move || count.replace(count.get() + 1) >= MAX_INTERRUPTS;
-        runtime.set_interrupt_handler(Some(Box::new(is_exhausted)));
+        let on_interrupt = move || {
+            count.set(count.get() + 1);
+            count.get() > MAX_INTERRUPTS
+        };
+        runtime.set_interrupt_handler(Some(Box::new(on_interrupt)));
 
         let context = Context::full(&runtime).map_err(failed)?;
         let functions = context.with(|context| {
@@ -58,6 +62,7 @@ impl Engine for QuickJs {
                 .and_then(|functions| functions.get::<_, Function<'_>>(function))
                 .and_then(|function| function.call((argument,)))
                 .map_err(|_| {
+                    // This clears the pending exception.
                     context.catch();
                     EngineError::OutOfMemory
                 });

@@ -47,7 +47,9 @@ pub const MAX_EVENTS: u64 = 20_000;
 /// The size of all replies, in all branches, at which a stream ends.
 const MAX_STREAM_BYTES: usize = 32 << 20;
 
-/// The number of servers.
+/// The [`Batch::reached`] of a finished run. It is at least as high as any event that is asked for.
+const ALL_EVENTS: u64 = u64::MAX;
+
 const SERVERS: u64 = 5;
 
 /// The event number, the time in microseconds and the text of an action.
@@ -69,7 +71,8 @@ pub struct Batch {
     replies: Vec<(u64, String)>,
     /// The digests of the states whose next event has been simulated.
     ready: Vec<u64>,
-    /// The number of events so far, or [`u64::MAX`] if the run has no more.
+    /// The number of events that the page may play: [`ALL_EVENTS`] if the run has no more, and 0
+    /// if there is an `error`.
     reached: u64,
     error: Option<StreamError>,
 }
@@ -183,12 +186,12 @@ impl Implementation for Servers {
     }
 }
 
-/// The key of each node's latest call.
+/// The key of each node's latest call, by the node's number.
 #[derive(Default)]
 struct CallKeys(RefCell<HashMap<u64, u64>>);
 
 impl CallKeys {
-    /// Returns the key of `invocation`: a hash of it and of all earlier calls of its node.
+    /// Records `invocation`, and returns its key: a hash of it and of all earlier calls of its node.
     fn advance(&self, invocation: &Invocation<'_>) -> u64 {
         // The two sides number their nodes differently.
         let anonymous = Invocation {

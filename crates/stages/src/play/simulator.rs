@@ -9,7 +9,8 @@ use raftworks_scenario::{Scenario, ScenarioWorld, parse_action};
 use raftworks_sim::Time;
 
 use super::{
-    Batch, CallKeys, EncodedAction, MAX_STREAM_BYTES, Request, StreamError, hash, scenario,
+    ALL_EVENTS, Batch, CallKeys, EncodedAction, MAX_STREAM_BYTES, Request, StreamError, hash,
+    scenario,
 };
 use crate::api::Cluster;
 use crate::program::{Invocation, Program, ProgramError};
@@ -22,8 +23,9 @@ pub struct Simulator {
     collector: Rc<Collector>,
     cluster: Cluster,
     scenario: Arc<Scenario>,
+    /// The run of the last request. [`Simulator::serve`] takes it out while it works on it.
     world: Option<ScenarioWorld>,
-    /// The actions that `world` has performed.
+    /// The actions that `world` has performed: a prefix of those in the last request.
     performed: Vec<EncodedAction>,
 }
 
@@ -43,19 +45,21 @@ impl Simulator {
 
     /// Works on `request` until it is done, or until `has_time` returns `false` after an event.
     pub fn serve(&mut self, request: &Request, mut has_time: impl FnMut() -> bool) -> Batch {
-        let mut world = self.world_for(request);
+        let mut world = self.take_world_for(request);
+        self.discard_calls();
         let mut batch = Batch::default();
 
         let mut result = self.check();
         while result.is_ok() && world.events() < request.until && !self.is_over(&world, request) {
             result = self.advance(&mut world, request, &mut batch.ready);
+            self.discard_calls();
             if !has_time() {
                 break;
             }
         }
 
         batch.reached = match result {
-            Ok(()) if self.is_over(&world, request) => u64::MAX,
+            Ok(()) if self.is_over(&world, request) => ALL_EVENTS,
             Ok(()) => world.events(),
             Err(_) => 0,
         };
@@ -66,7 +70,7 @@ impl Simulator {
     }
 
     /// Takes the current world if `request` continues its run, or else returns a new one.
-    fn world_for(&mut self, request: &Request) -> ScenarioWorld {
+    fn take_world_for(&mut self, request: &Request) -> ScenarioWorld {
         let remaining = request.actions.strip_prefix(&self.performed[..]);
         let continues = |world: &ScenarioWorld| {
             let is_ahead = |&(number, ..): &EncodedAction| number >= world.events();
@@ -118,10 +122,13 @@ impl Simulator {
         Ok(())
     }
 
-    /// Discards the records of the latest calls, and returns an error if the stream cannot continue.
-    fn check(&self) -> Result<(), StreamError> {
+    /// Frees the cluster's records of calls. The worker needs only the replies, which `collector` has.
+    fn discard_calls(&self) {
         self.cluster.take_calls();
+    }
 
+    /// Returns an error if the stream cannot continue.
+    fn check(&self) -> Result<(), StreamError> {
         if self.collector.has_diverged.get() {
             return Err(StreamError::NotRepeatable);
         }
@@ -141,9 +148,11 @@ struct Collector {
     keys: CallKeys,
     /// The hash of each reply so far, by its key.
     known: RefCell<HashMap<u64, u64>>,
+    /// The replies for the next batch, each with its key.
     new_replies: RefCell<Vec<(u64, String)>>,
     /// The total size of the replies in `known`.
     bytes: Cell<usize>,
+    /// Whether a repeated call has given a different reply.
     has_diverged: Cell<bool>,
 }
 

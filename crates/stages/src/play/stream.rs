@@ -35,8 +35,10 @@ pub struct Stream {
     requested: Option<RunId>,
     /// The run of the latest batch, and the number of events that it reached.
     confirmed: Option<(RunId, u64)>,
-    /// The calls that have aborted a run, by the error that each has caused.
+    /// The calls that have aborted a run, by their server and [`Call::error_message`], because an
+    /// aborted world does not keep the call itself.
     failed_calls: HashMap<(ServerId, String), (Call, CallError)>,
+    /// The first error. Once it is set, no more requests are sent.
     error: Option<StreamError>,
 }
 
@@ -136,7 +138,12 @@ impl Stream {
         match (self.commands.front().cloned(), shown) {
             (Some(Command::Start(seed)), _) => self.start(seed),
             (Some(Command::Act(actions)), Some((run, at))) => self.act(run, at, actions),
-            (None, Some((run, _))) => self.look_ahead(run, run.frontier()),
+            (None, Some((run, _))) => {
+                if self.has_diverged(run) {
+                    self.error.get_or_insert(StreamError::NotRepeatable);
+                }
+                self.look_ahead(run)
+            }
             (_, None) => None,
         }
     }
@@ -155,14 +162,14 @@ impl Stream {
     pub fn ending(&mut self, run: &Run) -> Option<Ending> {
         self.keep_failed_calls();
         match run.world().abort_reason() {
-            Some(&reason) => Some(self.abort(run.world(), reason)),
+            Some(&reason) => Some(self.explain_abort(run.world(), reason)),
             None if run.moment() >= MAX_EVENTS => Some(Ending::TooLong),
             None if run.is_waiting() => self.error.clone().map(Ending::Error),
             None => None,
         }
     }
 
-    fn abort(&self, world: &ScenarioWorld, reason: AbortReason) -> Ending {
+    fn explain_abort(&self, world: &ScenarioWorld, reason: AbortReason) -> Ending {
         let Some(error) = world.node_error() else {
             return Ending::Aborted(reason, None);
         };
@@ -171,6 +178,7 @@ impl Stream {
         {
             return Ending::FailedCall(Box::new(call.clone()), cause.clone());
         }
+        // `Replies` fails only for a call that the worker has not made.
         if error.kind == NodeErrorKind::Process {
             return Ending::Error(StreamError::NotRepeatable);
         }
@@ -230,17 +238,17 @@ impl Stream {
         Some(Output::Act(actions))
     }
 
-    /// Requests further events if the reserve beyond `moment` is running low.
-    fn look_ahead(&mut self, run: &Run, moment: u64) -> Option<Output> {
-        let seed = run.seed();
-        let actions = run.actions();
+    /// Returns whether the worker has passed the frontier of `run`, but in another state.
+    fn has_diverged(&self, run: &Run) -> bool {
         let latest = run.latest();
         let is_ready = self.ready.borrow().contains(&latest.digest().value());
-        if !is_ready && latest.next_time().is_some() && self.has_event(run, run.frontier()) {
-            // The worker has passed this moment, but in another state.
-            self.error.get_or_insert(StreamError::NotRepeatable);
-        }
+        !is_ready && latest.next_time().is_some() && self.has_event(run, run.frontier())
+    }
 
+    fn look_ahead(&mut self, run: &Run) -> Option<Output> {
+        let seed = run.seed();
+        let actions = run.actions();
+        let moment = run.frontier();
         if self.has_reached(seed, actions, MAX_EVENTS.min(moment + RESERVE_EVENTS)) {
             return None;
         }
@@ -268,6 +276,7 @@ impl Stream {
         Some(Output::Refuse(Ending::Error(error)))
     }
 
+    /// Returns `None` if a request is already pending, or if the stream has ended.
     fn request(&mut self, id: RunId, until: u64) -> Option<Output> {
         if self.requested.is_some() || self.error.is_some() {
             return None;

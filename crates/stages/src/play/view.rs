@@ -102,7 +102,8 @@ fn may_need_log_rules(run: &Run, violation: &Violation) -> bool {
         return false;
     }
 
-    // Those rules matter only once an election has followed the first leader.
+    // Log repair and the election restriction matter only once an election has followed the first
+    // leader.
     run.marks()
         .filter(|mark| mark.number <= violation.event)
         .skip_while(|mark| mark.kind != MarkKind::Leader)
@@ -120,6 +121,7 @@ pub fn properties(world: &ScenarioWorld) -> PropertiesView {
             Verdict::Violated(RecordedFailure::Violation(violation)) => {
                 view.violated.push(finding(violation));
             }
+            // An interactive run has no recovery phase, so liveness is listed as unchecked below.
             Verdict::Violated(RecordedFailure::Liveness(..)) => {}
             Verdict::Warned(warning) => {
                 view.warnings.push(finding(warning));

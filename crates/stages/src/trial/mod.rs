@@ -34,12 +34,13 @@ const MAX_REPLACEMENTS: u32 = 2;
 const MAX_SCENARIO_BYTES: usize = 20_000;
 /// The latest time of a step.
 const MAX_STEP_TIME: Time = Time(5_000_000);
-/// The latest end of a scenario.
 const MAX_END_TIME: Time = Time(MAX_STEP_TIME.0 + 10_000_000);
-/// The shortest latency that a scenario may have.
 const MIN_LATENCY_US: u64 = 1_000;
 /// The highest rate of duplicates, which is also the highest that a seed can choose.
 const MAX_DUPLICATE_PPM: u32 = 300_000;
+/// The sizes of the clusters that seeds generate.
+const MIN_SERVERS: u64 = 3;
+const MAX_SERVERS: u64 = 5;
 /// The one key that the client reads and writes.
 const KEY: &str = "x";
 
@@ -215,7 +216,6 @@ impl Plan {
         scenario
     }
 
-    /// Adds the client's requests that test the goal, at `time`.
     fn add_goal_requests(&self, scenario: &mut Scenario, time: Time) {
         let mut add = |action| scenario.steps.push(ScenarioStep::at(time, action));
 
@@ -249,7 +249,8 @@ impl Plan {
             .any(|(_, action)| action.is_request())
     }
 
-    /// Checks that the settings differ from the defaults only in the cluster's size and the network.
+    /// Checks that the cluster differs from the default only in its size and its network, and that
+    /// the scenario stays within the limits of a trial.
     fn has_fair_settings(&self) -> bool {
         let cluster = &self.faults.cluster;
         let link = self.faults.cluster.link;
@@ -262,7 +263,7 @@ impl Plan {
                 }
         };
         let expected = ClusterSettings {
-            servers: cluster.servers.clamp(3, 5),
+            servers: cluster.servers.clamp(MIN_SERVERS, MAX_SERVERS),
             link: LinkSettings {
                 latency: link.latency,
                 loss_ppm: link.loss_ppm,
@@ -298,6 +299,7 @@ impl Plan {
             .position(|(_, action)| **action == Action::SettleAll);
         let (faults, recovery) = steps.split_at(settle.unwrap_or(steps.len()));
         let is_recovery_fair = match recovery {
+            // The phase is absent, or is `settle all`, which one isolation may follow at once.
             [] | [_] => true,
             [(start, _), (time, isolation)] => start == time && self.isolates_one(isolation),
             _ => false,

@@ -2,6 +2,9 @@
 //!
 //! Each seed enables a random subset of those faults (swarm testing). The general fuzzer's runs are
 //! about twelve times as long, which an interpreter could not test within seconds.
+//!
+//! All choices come from one sequence of random numbers. Adding, removing or reordering a draw
+//! therefore changes the scenarios of existing seeds, even if its result is unused.
 
 use std::fmt::Write as _;
 
@@ -16,12 +19,56 @@ const LOST_SERVER_PERCENT: u64 = 30;
 const SKIP_TIMEOUTS_PERCENT: u64 = 70;
 /// The chance that a server takes part in a round of forced timeouts.
 const TIMEOUT_PERCENT: u64 = 40;
-/// The longest time between the forced timeouts of one round.
 const TIMEOUT_SPREAD_MS: u64 = 14;
-/// The chance that a crash is aimed at the leader.
 const LEADER_CRASH_PERCENT: u64 = 50;
+/// The chance that a request is addressed to the leader, instead of a random server.
+const LEADER_REQUEST_PERCENT: u64 = 60;
+/// Replaces [`LEADER_REQUEST_PERCENT`] in the stages that have only one leader.
+const SOLE_LEADER_REQUEST_PERCENT: u64 = 90;
 /// The time before which no step happens, because no server has timed out yet.
 const FIRST_STEP_MS: u64 = 150;
+
+// `Rng::choose` picks each element of the following tables equally often, so a repeated element is
+// more likely.
+
+/// Three servers in 60% of the seeds.
+const CLUSTER_SIZES: [u64; 5] = [3, 3, 3, 4, 5];
+const RECOVERY_STARTS_MS: [u64; 3] = [1_000, 1_500, 2_500];
+const LOSS_PERCENTS: [u64; 3] = [5, 15, 30];
+const DUPLICATE_PERCENTS: [u64; 3] = [10, 20, 30];
+/// Stragglers are messages that take much longer than the others.
+const STRAGGLER_PERCENTS: [u64; 3] = [5, 20, 40];
+const DOWNTIMES_MS: [u64; 3] = [2, 30, 250];
+
+// The mean gaps between the steps of one kind. A seed picks one gap for each kind.
+const PARTITION_GAPS_MS: [u64; 3] = [100, 250, 500];
+const REPAIR_PARTITION_GAPS_MS: [u64; 3] = [250, 250, 400];
+const TIMEOUT_GAPS_MS: [u64; 3] = [60, 150, 400];
+const CRASH_GAPS_MS: [u64; 2] = [100, 300];
+const WRITE_GAPS_MS: [u64; 3] = [60, 120, 300];
+const REPAIR_WRITE_GAPS_MS: [u64; 3] = [60, 60, 120];
+const READ_GAPS_MS: [u64; 2] = [60, 150];
+
+#[derive(Clone, Copy)]
+enum TopologyChange {
+    /// Falls back to `IsolateLeader` before stage 8, and in a cluster of three.
+    IsolateLeaderAndFollower,
+    IsolateLeader,
+    Heal,
+    /// Isolates two random servers, or one in a cluster of three.
+    IsolateRandom,
+    CutLink,
+}
+
+impl TopologyChange {
+    const ALL: [TopologyChange; 5] = [
+        TopologyChange::IsolateLeaderAndFollower,
+        TopologyChange::IsolateLeader,
+        TopologyChange::Heal,
+        TopologyChange::IsolateRandom,
+        TopologyChange::CutLink,
+    ];
+}
 
 struct Generator {
     rng: Rng,
@@ -35,8 +82,8 @@ struct Generator {
 pub(super) fn scenario(stage: Stage, seed: u32) -> String {
     let mut rng = Rng::new(&[seed.into()]);
     let mut generator = Generator {
-        servers: rng.choose([3, 3, 3, 4, 5]),
-        recovery_ms: rng.choose([1_000, 1_500, 2_500]),
+        servers: rng.choose(CLUSTER_SIZES),
+        recovery_ms: rng.choose(RECOVERY_STARTS_MS),
         rng,
         steps: Vec::new(),
     };
@@ -61,8 +108,15 @@ pub(super) fn scenario(stage: Stage, seed: u32) -> String {
 }
 
 impl Generator {
-    fn is_enabled(&mut self) -> bool {
+    fn draw_enabled(&mut self) -> bool {
         self.rng.percent(ENABLED_PERCENT)
+    }
+
+    /// Returns one of `options`, or 0 if the seed disables the fault.
+    fn fault_percent(&mut self, options: [u64; 3]) -> u64 {
+        let is_enabled = self.draw_enabled();
+        let percent = self.rng.choose(options);
+        if is_enabled { percent } else { 0 }
     }
 
     fn server(&mut self) -> u64 {
@@ -80,12 +134,10 @@ impl Generator {
             .collect()
     }
 
-    /// Returns the lines that set up the network.
     fn network(&mut self) -> String {
-        let mut percent = |options| u64::from(self.is_enabled()) * self.rng.choose(options);
-        let loss = percent([5, 15, 30]);
-        let duplicate = percent([10, 20, 30]);
-        let stragglers = percent([5, 20, 40]);
+        let loss = self.fault_percent(LOSS_PERCENTS);
+        let duplicate = self.fault_percent(DUPLICATE_PERCENTS);
+        let stragglers = self.fault_percent(STRAGGLER_PERCENTS);
         let latency = match stragglers {
             0 => "10ms",
             _ => self.rng.choose(["1ms..10ms", "1ms..30ms", "1ms..60ms"]),
@@ -100,10 +152,11 @@ impl Generator {
 
     /// Adds partitions. Returns a server that stays isolated in the recovery phase, if any.
     fn partitions(&mut self, stage: Stage) -> Option<u64> {
+        let is_enabled = self.draw_enabled();
         // Logs diverge only in a partition that lasts until the majority has a new leader.
-        let gaps_ms = match (stage, self.is_enabled()) {
-            (Stage::Repair, _) => [250, 250, 400],
-            (_, true) => [100, 250, 500],
+        let gaps_ms = match (stage, is_enabled) {
+            (Stage::Repair, _) => REPAIR_PARTITION_GAPS_MS,
+            (_, true) => PARTITION_GAPS_MS,
             (_, false) => return None,
         };
 
@@ -112,39 +165,49 @@ impl Generator {
             self.steps.push((ms, action));
         }
 
+        // Never server 1, which is the only candidate in stages 3 and 4.
         let lost = self.rng.between(2, self.servers);
         self.rng.percent(LOST_SERVER_PERCENT).then_some(lost)
     }
 
-    /// Returns an action that partitions the network, cuts one link or heals everything.
     fn topology_change(&mut self, stage: Stage) -> String {
         // An offset of 1 to `servers - 1`, wrapping around, makes the two servers differ.
         let first = self.server();
         let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
 
-        match self.rng.between(0, 4) {
+        match self.rng.choose(TopologyChange::ALL) {
             // A replaced leader that still has a follower keeps getting replies.
-            0 if stage >= Stage::Reads && self.servers > 3 => {
+            TopologyChange::IsolateLeaderAndFollower
+                if stage >= Stage::Reads && self.servers > 3 =>
+            {
                 "partition leader follower | rest".to_owned()
             }
-            0 | 1 => "partition leader | rest".to_owned(),
-            2 => "heal".to_owned(),
-            3 if self.servers > 3 => format!("partition {first} {second} | rest"),
-            3 => format!("partition {first} | rest"),
-            _ => format!("cut {first} -> {second}"),
+            TopologyChange::IsolateLeaderAndFollower | TopologyChange::IsolateLeader => {
+                "partition leader | rest".to_owned()
+            }
+            TopologyChange::Heal => "heal".to_owned(),
+            TopologyChange::IsolateRandom if self.servers > 3 => {
+                format!("partition {first} {second} | rest")
+            }
+            TopologyChange::IsolateRandom => format!("partition {first} | rest"),
+            TopologyChange::CutLink => format!("cut {first} -> {second}"),
         }
     }
 
     /// Adds rounds in which several servers may time out almost at once.
     fn forced_timeouts(&mut self, stage: Stage) {
         // In stage 5, most runs with forced timeouts soon need the election restriction.
-        let is_skipped = stage.has_one_leader()
-            || (stage == Stage::Repair && self.rng.percent(SKIP_TIMEOUTS_PERCENT));
-        if !self.is_enabled() || is_skipped {
+        let is_skipped = if stage == Stage::Repair {
+            self.rng.percent(SKIP_TIMEOUTS_PERCENT)
+        } else {
+            stage.has_one_leader()
+        };
+        let is_enabled = self.draw_enabled();
+        if !is_enabled || is_skipped {
             return;
         }
 
-        for round_ms in self.times_ms([60, 150, 400]) {
+        for round_ms in self.times_ms(TIMEOUT_GAPS_MS) {
             for id in 1..=self.servers {
                 let ms = round_ms + self.rng.between(0, TIMEOUT_SPREAD_MS);
                 if self.rng.percent(TIMEOUT_PERCENT) {
@@ -155,14 +218,15 @@ impl Generator {
     }
 
     fn crashes(&mut self, stage: Stage) {
-        if !self.is_enabled() || stage < Stage::Persistence {
+        let is_enabled = self.draw_enabled();
+        if !is_enabled || stage < Stage::Persistence {
             return;
         }
 
-        for ms in self.times_ms([100, 300]) {
+        for ms in self.times_ms(CRASH_GAPS_MS) {
             let target = self.target(LEADER_CRASH_PERCENT);
             self.steps.push((ms, format!("crash {target}")));
-            let restart_ms = ms + self.rng.choose([2, 30, 250]);
+            let restart_ms = ms + self.rng.choose(DOWNTIMES_MS);
             self.steps.push((restart_ms, "restart down".to_owned()));
         }
     }
@@ -172,27 +236,30 @@ impl Generator {
         let mut requests = Vec::new();
         if stage >= Stage::Replication {
             let gaps_ms = match stage {
-                Stage::Repair => [60, 60, 120],
-                _ => [60, 120, 300],
+                Stage::Repair => REPAIR_WRITE_GAPS_MS,
+                _ => WRITE_GAPS_MS,
             };
             let writes = self.times_ms(gaps_ms).into_iter().zip(1..);
             requests.extend(writes.map(|(ms, value)| (ms, format!("write x={value}"))));
         }
         if stage >= Stage::Reads {
-            let reads = self.times_ms([60, 150]).into_iter();
+            let reads = self.times_ms(READ_GAPS_MS).into_iter();
             requests.extend(reads.map(|ms| (ms, "read x".to_owned())));
         }
 
         for (ms, request) in requests {
             // A request to a random server can reach a leader that has been replaced.
-            let leader_percent = if stage.has_one_leader() { 90 } else { 60 };
+            let leader_percent = if stage.has_one_leader() {
+                SOLE_LEADER_REQUEST_PERCENT
+            } else {
+                LEADER_REQUEST_PERCENT
+            };
             let target = self.target(leader_percent);
             self.steps.push((ms, "abandon".to_owned()));
             self.steps.push((ms, format!("{request} to {target}")));
         }
     }
 
-    /// Selects the leader with a chance of `leader_percent`, and otherwise a random server.
     fn target(&mut self, leader_percent: u64) -> String {
         if self.rng.percent(leader_percent) {
             "leader".to_owned()

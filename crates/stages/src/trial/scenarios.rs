@@ -52,6 +52,7 @@ pub enum Election {
     Wins(u64),
 }
 
+/// Builds a [`StageScenario`] from its first stage, its file, its premise and the flags that are set.
 macro_rules! scenario {
     ($stage:ident $key:literal $(in $folder:literal)? [$($election:expr),*] $(, $flag:ident)*) => {
         StageScenario {

@@ -10,7 +10,7 @@ use super::{LONG_US, Recovery};
 use crate::api::{Rpc, STOPPED_US, Timer};
 use crate::check::RECOVERY_LIMIT_US;
 use crate::explain::history::{History, Record};
-use crate::explain::panel::{role_value, vote_value};
+use crate::explain::panel::{Variable, role_value, vote_value};
 use crate::explain::story::{Story, cause, story};
 use crate::explain::violations::log_end;
 use crate::{Stage, t};
@@ -18,7 +18,6 @@ use crate::{Stage, t};
 /// The round-trip time in the recovery phase.
 const ROUND_TRIP_US: u64 = 20_000;
 
-/// Returns the diagnosis of the first pattern that fits.
 pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
     let patterns: [fn(&Recovery<'_>) -> Option<Story>; 9] = [
         idle_timeout,
@@ -37,7 +36,7 @@ pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
 /// Finds a server whose latest timeouts have all failed to start a proper election.
 fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
-    // If the code polls and does campaign at times, a single idle timeout proves nothing.
+    // Code that polls its own deadline ignores most timeouts, so an ignored one proves nothing.
     let may_idle = history.polls_timeout();
     recovery
         .non_leaders()
@@ -113,11 +112,11 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     let term = after.term;
     let role = role_value(after.role);
     Some(if term == before.term && before.role == Role::Candidate {
-        story!(call, "no-new-election", "rule-retry", term).flagging("currentTerm")
+        story!(call, "no-new-election", "rule-retry", term).flagging(Variable::CurrentTerm)
     } else if term == before.term {
-        story!(call, "no-new-term", "rule-campaign", term).flagging("currentTerm")
+        story!(call, "no-new-term", "rule-campaign", term).flagging(Variable::CurrentTerm)
     } else if after.role != Role::Candidate {
-        story!(call, "no-candidate", "rule-campaign", role).flagging("role")
+        story!(call, "no-candidate", "rule-campaign", role).flagging(Variable::Role)
     } else if asked.len() + 1 < history.size() {
         story!(
             call,
@@ -185,7 +184,7 @@ fn ignored_majority(history: &History<'_>, campaign: &Record) -> Option<Story> {
         story
             .after([campaign])
             .after(votes)
-            .flagging("role")
+            .flagging(Variable::Role)
             .with_context(),
     )
 }
@@ -206,7 +205,7 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
         story = story
             .because(cause!("cause-old-vote", vote = vote_value(vote)))
             .with_rule(t!("rule-terms"))
-            .flagging("votedFor");
+            .flagging(Variable::VotedFor);
     } else if history.replay.plan.stage >= Stage::Restriction {
         let own = log_end(before.log.last_index(), before.log.last_term());
         let theirs = log_end(request.last_log_index, request.last_log_term);
@@ -327,7 +326,8 @@ fn timely_restarts<'a>(recovery: &Recovery<'a>, last: &Record) -> Option<Vec<&'a
         .collect();
     restarts.reverse();
 
-    // The tests hold back the timers of some servers. Such a timer expires without a call.
+    // A timer that the test holds back expires without a call, so the absence of timeouts does not
+    // prove that each restart was in time.
     let is_in_time = |pair: &[&Record]| {
         let delay_us = pair[0].timer_delay_us(Timer::Election);
         delay_us.is_some_and(|delay_us| pair[1].time <= pair[0].time.after_us(delay_us))
@@ -339,7 +339,6 @@ fn timely_restarts<'a>(recovery: &Recovery<'a>, last: &Record) -> Option<Vec<&'a
     Some(restarts)
 }
 
-/// Blames the most frequent kind of call among `restarts`.
 fn blame_restarts(restarts: Vec<&Record>) -> Option<Story> {
     let mut kinds = BTreeMap::<_, Vec<_>>::new();
     for call in restarts {
@@ -364,24 +363,40 @@ fn blame_restarts(restarts: Vec<&Record>) -> Option<Story> {
     Some(story.with_context())
 }
 
-/// Returns the shortest and longest election timeout in the phase.
-fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
+struct TimeoutRange {
+    shortest_us: u64,
+    longest_us: u64,
+}
+
+/// Returns the range of the election timeouts in the phase, if any were observed.
+fn timeouts(recovery: &Recovery<'_>) -> Option<TimeoutRange> {
     let delays_us: Vec<u64> = if recovery.history.polls_timeout() {
         // The timer only polls, so measure the time between each server's campaigns instead.
-        let mut latest = BTreeMap::new();
-        let campaigns = recovery.calls().filter(|call| call.is_campaign());
-        let gap_us = |call: &Record| Some(call.time.0 - latest.insert(call.server, call.time)?.0);
-        campaigns.filter_map(gap_us).collect()
+        campaign_gaps_us(recovery)
     } else {
         let delay_us = |call: &Record| call.timer_delay_us(Timer::Election);
         recovery.calls().filter_map(delay_us).collect()
     };
-    Some((*delays_us.iter().min()?, *delays_us.iter().max()?))
+    Some(TimeoutRange {
+        shortest_us: *delays_us.iter().min()?,
+        longest_us: *delays_us.iter().max()?,
+    })
+}
+
+fn campaign_gaps_us(recovery: &Recovery<'_>) -> Vec<u64> {
+    let mut latest = BTreeMap::new();
+    let mut gaps_us = Vec::new();
+    for call in recovery.calls().filter(|call| call.is_campaign()) {
+        if let Some(previous) = latest.insert(call.server, call.time) {
+            gaps_us.push(call.time.0 - previous.0);
+        }
+    }
+    gaps_us
 }
 
 /// Finds election timeouts that expire before an election can finish.
 fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let (_, longest_us) = timeouts(recovery)?;
+    let longest_us = timeouts(recovery)?.longest_us;
     // A longer timeout leaves time for the votes and the first heartbeat to arrive.
     if longest_us > 2 * ROUND_TRIP_US {
         return None;
@@ -401,7 +416,10 @@ fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
 
 /// Finds split votes among servers whose timeouts hardly differ.
 fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let (shortest_us, longest_us) = timeouts(recovery)?;
+    let TimeoutRange {
+        shortest_us,
+        longest_us,
+    } = timeouts(recovery)?;
     let campaigns = || recovery.calls().filter(|call| call.is_campaign());
     let term = campaigns().next()?.after.term + 1;
     let rivals: Vec<_> = campaigns().filter(|call| call.after.term == term).collect();

@@ -5,6 +5,7 @@ use raftworks_view::i18n::duration;
 
 use crate::api::Timer;
 use crate::explain::history::{History, Record};
+use crate::explain::panel::Variable;
 use crate::explain::story::{Story, cause, story};
 
 /// Returns the first call of `servers` that ends the leadership won in `election`.
@@ -68,7 +69,7 @@ fn resignation(call: &Record) -> Option<Story> {
     } else {
         story!(call, "leader-resigns", "rule-terms", term)
     };
-    Some(story.flagging("role"))
+    Some(story.flagging(Variable::Role))
 }
 
 /// Explains a `timeout` soon after a request from the leader.
@@ -122,7 +123,10 @@ pub(super) fn silence(
         .iter()
         .rfind(|call| call.append_to(follower).is_some());
     let since = sent.map_or(election.time, |call| call.time);
-    if end < since.after_us(history.min_timeout_us() * 2 / 3) {
+
+    // A gap that is well below the shortest election timeout does not explain a lost follower.
+    let harmless_gap_us = history.min_timeout_us() * 2 / 3;
+    if end < since.after_us(harmless_gap_us) {
         return None;
     }
 
@@ -159,7 +163,6 @@ pub(super) fn silence(
     })
 }
 
-/// Blames `call` for not setting the heartbeat timer again, or for giving it too long a delay.
 fn late_heartbeat_timer(call: &Record, follower: ServerId, gap: &str) -> Story {
     match call.timer_delay_us(Timer::Heartbeat) {
         None => story!(

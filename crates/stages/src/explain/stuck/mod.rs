@@ -25,7 +25,6 @@ use crate::t;
 const MANY_ELECTIONS: usize = 3;
 /// A time that is much longer than any election timeout.
 const LONG_US: u64 = RECOVERY_LIMIT_US / 3;
-/// The time limit of the recovery phase, as the headlines give it.
 const RECOVERY_SECONDS: u64 = RECOVERY_LIMIT_US / 1_000_000;
 
 /// The recovery phase of a run.
@@ -59,6 +58,7 @@ impl<'a> Recovery<'a> {
 
 /// Explains why `servers`, the connected majority, have not reached the `unmet` part of the goal.
 pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet) -> Story {
+    // Only a plan with a recovery phase has a goal to miss, so the default is not used.
     let start = history.replay.plan.recovery_at().unwrap_or(Time(0));
     let recovery = Recovery {
         history,
@@ -121,7 +121,6 @@ fn diagnose(recovery: &Recovery<'_>, unmet: Unmet) -> Option<Story> {
     }
 }
 
-/// Returns the headline for `unmet`.
 fn symptom(recovery: &Recovery<'_>, unmet: Unmet) -> String {
     let seconds = RECOVERY_SECONDS;
     match unmet {
@@ -163,6 +162,7 @@ pub(super) fn unstable(history: &History<'_>, call: &Record, leader: ServerId, t
 
 /// Reports the last call of `servers`, for a run that fits no pattern.
 pub(super) fn observation(history: &History<'_>, servers: &[ServerId]) -> Story {
+    // Each server's start is a call, so one is found unless `servers` is empty.
     let Some(call) = history
         .calls
         .iter()

@@ -7,6 +7,7 @@ use super::heartbeats::{is_from, silence};
 use crate::api::{AppendEntries, Trigger};
 use crate::explain::history::{History, Record};
 use crate::explain::mistakes::result;
+use crate::explain::panel::Variable;
 use crate::explain::story::{Story, cause, story};
 use crate::t;
 
@@ -63,7 +64,6 @@ impl<'a> Exchange<'a> {
         silence(self.history, self.election, self.follower, end).or_else(|| self.refusals())
     }
 
-    /// Explains the refusals with which the exchange ends, if there are any.
     fn refusals(&self) -> Option<Story> {
         let refused = self.tail(|call, _| !call.agrees());
         let leader = self.election.server;
@@ -118,7 +118,6 @@ pub(in crate::explain) fn endless_refusals(
     Exchange::new(history, leader, follower)?.refusals()
 }
 
-/// Explains a leader that refuses a command.
 pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let call = recovery.calls().find(|call| {
         let is_command = matches!(call.trigger, Trigger::ClientRequest(_));
@@ -149,13 +148,13 @@ pub(super) fn replicate(
     let own = &history.of(follower).next_back()?.after.log;
     let index = log.first_difference(own).filter(|&index| index <= last)?;
 
-    let is_without = |call: &Record, request: &AppendEntries| {
+    let omits_entry = |call: &Record, request: &AppendEntries| {
         let had_entry = history
             .sender(call)
             .is_some_and(|sender| sender.after.log.last_index() >= index);
         had_entry && request.last_index() < index
     };
-    let requests = exchange.tail(is_without);
+    let requests = exchange.tail(omits_entry);
     let &(first, request) = requests
         .iter()
         .find(|(call, request)| request.entries.is_empty() || call.agrees())?;
@@ -232,12 +231,12 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
         Some((follower, found)) => story
             .because(cause!("cause-match-behind", follower, found))
             .with_rule(t!("rule-progress"))
-            .flagging("matchIndex"),
+            .flagging(Variable::MatchIndex),
         None if is_next_entry_old => story
             .because(cause!("cause-old-entry-first", index = commit + 1))
             .with_rule(t!("rule-own-term"))
-            .flagging("commitIndex"),
-        None => story.flagging("commitIndex"),
+            .flagging(Variable::CommitIndex),
+        None => story.flagging(Variable::CommitIndex),
     };
 
     Some(
@@ -264,6 +263,7 @@ pub(super) fn follower_commit(
     let commit = history
         .of(leader)
         .find(|call| call.after.commit_index >= index)?;
+    // Only a request that was sent after the leader's commit is expected to announce it.
     let is_informed = |call: &Record| {
         history
             .sender(call)
@@ -297,7 +297,7 @@ fn commit_ignored(call: &Record, request: &AppendEntries) -> Story {
         own,
         is_heartbeat
     )
-    .flagging("commitIndex")
+    .flagging(Variable::CommitIndex)
 }
 
 /// Blames the leader's `call`, whose `request` does not let `follower` commit `index`.
