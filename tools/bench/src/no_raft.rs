@@ -11,6 +11,7 @@ use crate::library::Library;
 pub struct NoRaft {
     nodes: Vec<Node>,
     applied_index: Vec<u64>,
+    /// Number of commands applied, which excludes entries such as no-ops.
     applied: Vec<u64>,
     isolated: Vec<bool>,
     /// Messages in flight, each with the slot of its receiver.
@@ -23,7 +24,6 @@ fn id(slot: usize) -> NodeId {
 }
 
 impl NoRaft {
-    /// Queues a node's messages, and applies its newly committed entries.
     fn drive(&mut self, slot: usize) {
         loop {
             let Some(action) = self.nodes[slot].actions_mut().next() else {
@@ -40,6 +40,7 @@ impl NoRaft {
                 Action::SendMessage(to, message) => {
                     self.queue.push_back((to.get() as usize - 1, message));
                 }
+                // The benchmark has no election timers, storage or snapshot transfers.
                 _ => {}
             }
         }

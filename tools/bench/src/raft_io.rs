@@ -10,6 +10,7 @@ use crate::library::Library;
 /// A cluster of `raft-io` nodes. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct RaftIo {
     nodes: Vec<RaftNode>,
+    /// Number of commands applied, which excludes entries such as no-ops.
     applied: Vec<u64>,
     applied_index: Vec<u64>,
     isolated: Vec<bool>,
@@ -43,6 +44,7 @@ impl RaftIo {
                 }
                 Action::RestoreSnapshot { index, data, .. } => {
                     self.applied_index[slot] = index;
+                    // `compact` stores the number of applied commands as the snapshot's data.
                     let bytes = data.try_into().unwrap_or_default();
                     self.applied[slot] = u64::from_le_bytes(bytes);
                 }

@@ -13,6 +13,7 @@ use crate::library::Library;
 /// A cluster of raft-rs nodes. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct RaftRs {
     nodes: Vec<RawNode<MemStorage>>,
+    /// Number of commands applied, which excludes entries such as no-ops.
     applied: Vec<u64>,
     applied_index: Vec<u64>,
     isolated: Vec<bool>,
@@ -33,7 +34,6 @@ impl RaftRs {
         }
     }
 
-    /// Handles a node's `Ready` values until it has none left.
     fn drive(&mut self, slot: usize) {
         while self.nodes[slot].has_ready() {
             let mut ready = self.nodes[slot].ready();
@@ -82,6 +82,7 @@ impl Library for RaftRs {
             let storage = MemStorage::new_with_conf_state((voters.clone(), vec![]));
             let config = Config {
                 id,
+                // Long enough that only `campaign` starts an election.
                 election_tick: 1_000_000,
                 heartbeat_tick: 1,
                 max_size_per_msg: 1 << 24,

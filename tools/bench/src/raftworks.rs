@@ -14,6 +14,7 @@ type Command = Arc<[u8]>;
 /// A cluster of servers. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct Raftworks {
     servers: Vec<Server<Command>>,
+    /// Number of commands applied, which excludes entries such as no-ops.
     applied: Vec<u64>,
     isolated: Vec<bool>,
     queue: VecDeque<Message<Command>>,
@@ -26,7 +27,6 @@ pub struct Raftworks {
 const HEARTBEAT_US: u64 = 10;
 
 impl Raftworks {
-    /// Handles a server's outputs until it has none left.
     fn drive(&mut self, slot: usize) {
         let server = &mut self.servers[slot];
         while let Some(output) = server.poll() {
@@ -45,6 +45,8 @@ impl Raftworks {
                         }
                     }
                 }
+                // The rest concern reads, which no workload makes, and snapshot transfers, which no
+                // follower needs: `compact` discards only entries that all servers have applied.
                 _ => {}
             }
         }

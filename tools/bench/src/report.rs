@@ -22,9 +22,11 @@ const BUDGET_TOLERANCE: f64 = 1.005;
 /// One library's costs per operation of a workload.
 struct Row {
     library: &'static str,
+    /// `None` if Valgrind is missing or fails.
     instructions: Option<f64>,
     messages: f64,
     allocations: f64,
+    /// Heap memory allocated.
     bytes: f64,
     nanoseconds: f64,
 }
@@ -157,7 +159,7 @@ fn measure<L: Library>(workload: &Workload, valgrind: bool) -> Row {
 /// Counts instructions per operation with Callgrind. Subtracting a short run from one that is twice
 /// as long cancels out the setup cost.
 fn instructions(library: &str, workload: &Workload) -> Option<f64> {
-    let short = match workload.kind {
+    let iterations = match workload.kind {
         WorkloadKind::Idle => 256,
         WorkloadKind::CatchUp { .. } => 1,
         WorkloadKind::Divergent { .. } => 2,
@@ -166,9 +168,9 @@ fn instructions(library: &str, workload: &Workload) -> Option<f64> {
         WorkloadKind::Election => workload::ELECTIONS_PER_COMPACTION,
     };
 
-    let base = run_callgrind(library, workload, short)?;
-    let doubled = run_callgrind(library, workload, 2 * short)?;
-    Some(doubled.saturating_sub(base) as f64 / (short * workload.operations) as f64)
+    let base = run_callgrind(library, workload, iterations)?;
+    let doubled = run_callgrind(library, workload, 2 * iterations)?;
+    Some(doubled.saturating_sub(base) as f64 / (iterations * workload.operations) as f64)
 }
 
 /// Runs this program under Callgrind, and returns its total number of instructions.

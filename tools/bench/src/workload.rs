@@ -8,7 +8,7 @@ pub const COMMANDS_PER_COMPACTION: u64 = 1_024;
 /// Number of elections after which the election workloads compact the logs.
 pub const ELECTIONS_PER_COMPACTION: u64 = 256;
 
-/// Shape of the proposals with which a workload fills a log.
+/// Number of commands that [`fill_log`] proposes at once.
 const FILL_BATCH: usize = 100;
 const FILL_COMMAND_BYTES: usize = 16;
 
@@ -59,6 +59,7 @@ const fn commit(
     }
 }
 
+/// The name of a commit workload spells out its arguments: `commit-SERVERS-BATCH-BYTES`.
 pub const WORKLOADS: [Workload; 13] = [
     commit("commit-3-1-16", "commit, 3 servers, 16 bytes", 3, 1, 16),
     commit("commit-3-1-1024", "commit, 3 servers, 1 KiB", 3, 1, 1_024),
@@ -202,14 +203,13 @@ pub fn run_iteration<L: Library>(cluster: &mut L, kind: WorkloadKind, iteration:
     }
 }
 
-/// Propagates the commit index to the followers, then compacts all logs.
 fn compact<L: Library>(cluster: &mut L) {
+    // A heartbeat brings the commit index to the followers, so that they apply the last entries.
     cluster.tick();
     cluster.deliver_all();
     cluster.compact();
 }
 
-/// Proposes `entries` commands to `leader`, and delivers the messages after each batch.
 fn fill_log<L: Library>(cluster: &mut L, leader: usize, entries: usize) {
     for _ in 0..entries / FILL_BATCH {
         cluster.propose(leader, FILL_BATCH, FILL_COMMAND_BYTES);

@@ -11,7 +11,7 @@ use crate::driver::{BrowserKind, WebDriver};
 use crate::server::TestServer;
 
 /// Returns a scenario in which five clients write continuously. `timing` holds its latency and
-/// timeout settings.
+/// timeout settings. Line breaks are escaped, because the text goes into a JavaScript string.
 fn busy_scenario(servers: u64, timing: &str) -> String {
     let clients = "client pause 0ms\\n".repeat(5);
     format!("servers {servers}\\n{timing}\\nloss 2%\\nduplicate 1%\\nuntil 60s\\n{clients}")
@@ -52,7 +52,8 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     }
 
     browser.run("raftworks.pause()")?;
-    browser.press(&["v"])?;
+    let sequence_view_key = "v";
+    browser.press(&[sequence_view_key])?;
     browser.wait_for_render()?;
     bench_frames(&browser, &five_servers, "5 servers, sequence view")?;
     bench_diagram(&browser, &five_servers)?;
@@ -87,7 +88,6 @@ fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
     Ok(times[RUNS / 2])
 }
 
-/// Measures how fast the playground simulates.
 fn bench_simulation(browser: &Browser<'_>, scenario: &str) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
     let rate = browser
@@ -102,6 +102,7 @@ fn bench_simulation(browser: &Browser<'_>, scenario: &str) -> TestResult {
 /// drag including the next frame's script time. Also prints the peak WebAssembly memory.
 fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
+    // Each poll of `wait` simulates up to 100,000 more events.
     let simulate = format!(
         r"
         raftworks.seek(Math.min({events}, raftworks.state().event + 100000));

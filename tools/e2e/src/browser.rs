@@ -122,6 +122,7 @@ impl<'a> Browser<'a> {
                 Ok(value) if !matches!(value, Value::Null | Value::Bool(false)) => {
                     return Ok(value);
                 }
+                // Errors are retried too, because the page may still be loading.
                 _ if start.elapsed() < timeout => {}
                 Ok(_) => return Err(format!("timed out waiting for {description}").into()),
                 Err(error) => return Err(error.context(format!("waiting for {description}"))),
@@ -129,7 +130,6 @@ impl<'a> Browser<'a> {
         }
     }
 
-    /// Waits until an element matches `selector`.
     pub(crate) fn wait_for(&self, selector: &str) -> TestResult {
         let script = format!("return !!document.querySelector({})", json!(selector));
         self.wait(selector, &script).map(drop)
@@ -227,6 +227,7 @@ impl<'a> Browser<'a> {
     pub(crate) fn press(&self, keys: &[&str]) -> TestResult {
         let mut actions = KeyActions::new("keys".into());
         for name in keys {
+            // On its own, `+` is the key and does not join a chord.
             let codes: Vec<char> = if *name == "+" {
                 vec!['+']
             } else {
@@ -373,7 +374,7 @@ fn key_code(name: &str) -> char {
         "End" => Key::End.into(),
         "F1" => Key::F1.into(),
         "Space" => ' ',
-        other => other.chars().next().unwrap_or(' '),
+        character => character.chars().next().unwrap_or(' '),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fmt::{self, Display};
 use std::io::{BufRead, BufReader};
 use std::net::{TcpListener, TcpStream};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Timeout for a driver to start listening.
@@ -33,28 +33,37 @@ impl Display for BrowserKind {
 /// A running WebDriver server. Dropping it kills the processes that were started for it.
 pub(crate) struct WebDriver {
     pub(crate) kind: BrowserKind,
-    processes: Vec<Child>,
     port: u16,
+    _processes: Processes,
 }
 
 impl WebDriver {
     /// Starts the driver named by `CHROMEDRIVER`, `GECKODRIVER` or `WEBKITDRIVER`, or else the one
     /// on `PATH`.
     pub(crate) fn start(kind: BrowserKind) -> Result<WebDriver, String> {
-        let mut driver = WebDriver {
+        let mut processes = Processes::default();
+        let port = match kind {
+            BrowserKind::Chromium => processes.start_chromium()?,
+            BrowserKind::Firefox => processes.start_firefox()?,
+            BrowserKind::Webkit => processes.start_webkit()?,
+        };
+        Ok(WebDriver {
             kind,
-            processes: Vec::new(),
-            port: 0,
-        };
-        driver.port = match kind {
-            BrowserKind::Chromium => driver.start_chromium()?,
-            BrowserKind::Firefox => driver.start_firefox()?,
-            BrowserKind::Webkit => driver.start_webkit()?,
-        };
-        Ok(driver)
+            port,
+            _processes: processes,
+        })
     }
 
-    /// Starts chromedriver, and returns its port.
+    pub(crate) fn url(&self) -> String {
+        format!("http://127.0.0.1:{}", self.port)
+    }
+}
+
+/// Child processes, which are killed on drop, also if a later one fails to start.
+#[derive(Default)]
+struct Processes(Vec<Child>);
+
+impl Processes {
     fn start_chromium(&mut self) -> Result<u16, String> {
         let mut command = program("CHROMEDRIVER", "chromedriver");
         self.spawn_and_wait_for(command.arg("--port=0"), |line| {
@@ -63,7 +72,6 @@ impl WebDriver {
         })
     }
 
-    /// Starts geckodriver, and returns its port.
     fn start_firefox(&mut self) -> Result<u16, String> {
         let mut command = program("GECKODRIVER", "geckodriver");
         // The WebSocket is unused, but needs a free port so that several drivers can run at once.
@@ -118,13 +126,15 @@ impl WebDriver {
         Ok(port)
     }
 
-    fn spawn(&mut self, command: &mut Command) -> Result<&mut Child, String> {
-        let process = command.stderr(Stdio::null()).spawn().map_err(|error| {
+    /// Returns the program's standard output, if that is a pipe.
+    fn spawn(&mut self, command: &mut Command) -> Result<Option<ChildStdout>, String> {
+        let mut process = command.stderr(Stdio::null()).spawn().map_err(|error| {
             let program = command.get_program().to_string_lossy();
             format!("cannot start {program}: {error}; the steps of `cargo xtask` install it")
         })?;
-        self.processes.push(process);
-        self.processes.last_mut().ok_or_else(String::new)
+        let output = process.stdout.take();
+        self.0.push(process);
+        Ok(output)
     }
 
     /// Spawns a program and reads its output until `find` returns a value for a line.
@@ -133,10 +143,8 @@ impl WebDriver {
         command: &mut Command,
         find: impl Fn(&str) -> Option<T>,
     ) -> Result<T, String> {
-        let process = self.spawn(command.stdout(Stdio::piped()))?;
-        let output = process
-            .stdout
-            .take()
+        let output = self
+            .spawn(command.stdout(Stdio::piped()))?
             .ok_or("cannot capture the driver's stdout")?;
 
         let mut lines = BufReader::new(output).lines().map_while(Result::ok);
@@ -149,21 +157,16 @@ impl WebDriver {
             format!("{program} failed to start")
         })
     }
-
-    /// Returns the URL of the server.
-    pub(crate) fn url(&self) -> String {
-        format!("http://127.0.0.1:{}", self.port)
-    }
 }
 
 fn program(variable: &str, default: &str) -> Command {
     Command::new(std::env::var(variable).unwrap_or_else(|_| default.to_owned()))
 }
 
-impl Drop for WebDriver {
+impl Drop for Processes {
     fn drop(&mut self) {
         // Reverse order, so that the virtual display outlives the driver.
-        for process in self.processes.iter_mut().rev() {
+        for process in self.0.iter_mut().rev() {
             let _ = process.kill();
             let _ = process.wait();
         }

@@ -88,6 +88,7 @@ pub(crate) struct HostedFiles {
     site: PathBuf,
     /// The temporary folder into which the tarball is unpacked on first use.
     unpacked: PathBuf,
+    /// Whether unpacking succeeded, once it has been tried. A failure is not retried.
     is_unpacked: OnceLock<bool>,
 }
 
@@ -123,21 +124,21 @@ impl HostedFiles {
             | WebHost::Isolated
             | WebHost::FramesDenied
             | WebHost::TrustedTypes
-            | WebHost::Cdn => self.package()?,
+            | WebHost::Cdn => self.ensure_unpacked()?,
             WebHost::React => std::env::var_os("REACT_APP")?.into(),
             WebHost::Blank => return Some(BLANK_PAGE.into()),
+            // The server answers a missing file on this host with the redirect.
             WebHost::Redirect => return None,
         };
         std::fs::read(folder.join(path)).ok()
     }
 
-    /// Returns the folder of the unpacked package.
-    fn package(&self) -> Option<PathBuf> {
+    fn ensure_unpacked(&self) -> Option<PathBuf> {
         let is_unpacked = self.is_unpacked.get_or_init(|| self.unpack());
+        // npm puts the files of a tarball into a folder named `package`.
         is_unpacked.then(|| self.unpacked.join("package"))
     }
 
-    /// Unpacks the tarball, and returns whether that succeeded.
     fn unpack(&self) -> bool {
         let mut tar = Command::new("tar");
         tar.arg("-xzf").arg(self.site.join(TARBALL));

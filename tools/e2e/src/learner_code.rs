@@ -23,7 +23,12 @@ pub(crate) fn truncating() -> String {
         .find("  entries.forEach(")
         .expect("the solution appends entries");
     let (before, after) = solution.split_at(append_at);
-    let before = before.rsplit_once("\n\n").map_or(before, |(head, _)| head);
+
+    // The comment above that loop says to keep the matching entries. The bug does the opposite, so
+    // it takes the comment's place.
+    let (before, _comment) = before
+        .rsplit_once("\n\n")
+        .expect("a blank line precedes the comment");
 
     let print = r#"console.log("keep", prevLogIndex, "add", entries.length);"#;
     format!("{before}\n\n  {print}\n  {TRUNCATION}\n{after}")

@@ -15,7 +15,8 @@ use crate::http::HttpServer;
 pub(crate) const SUB_FOLDER: &str = "/some/folder/";
 
 /// A scenario file that the site serves for tests of the `src` attribute.
-const SCENARIO: (&str, &str) = ("element-test.raft", "servers 6\n");
+const SCENARIO_FILE: &str = "element-test.raft";
+const SCENARIO_TEXT: &str = "servers 6\n";
 
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; \
      style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; \
@@ -106,8 +107,7 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
         .unwrap_or(path)
         .trim_start_matches('/');
     let (host, path) = WebHost::from_path(path);
-    let is_folder = path.is_empty() || path.ends_with('/');
-    let path = &[path, if is_folder { "index.html" } else { "" }].concat();
+    let path = &with_index_page(path);
 
     let kind = match mime(path) {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
@@ -134,12 +134,21 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
     response.expect("the headers are valid")
 }
 
+fn with_index_page(path: &str) -> String {
+    if path.is_empty() || path.ends_with('/') {
+        format!("{path}index.html")
+    } else {
+        path.to_owned()
+    }
+}
+
 /// Returns the content that a host serves for a path.
 fn file(files: &HostedFiles, host: WebHost, path: &str) -> Option<Vec<u8>> {
+    // These files exist only for the tests, in every folder of every host.
     match path.rsplit('/').next() {
         Some("witness.js") => return Some(ERROR_RECORDER.into()),
         Some("axe.js") => return std::fs::read(std::env::var_os("AXE")?).ok(),
-        Some(name) if name == SCENARIO.0 => return Some(SCENARIO.1.into()),
+        Some(SCENARIO_FILE) => return Some(SCENARIO_TEXT.into()),
         _ => {}
     }
 
@@ -165,7 +174,6 @@ fn inject_error_recorder(page: &[u8]) -> Vec<u8> {
     page.replacen("<head>", head, 1).into_bytes()
 }
 
-/// Returns the content type for a path's extension.
 pub(crate) fn mime(path: &str) -> &'static str {
     match path.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",

@@ -175,6 +175,8 @@ impl<'a> WebDriverSession<'a> {
         for _ in 0..MAX_RESIZE_ATTEMPTS {
             self.call(|client| client.set_window_rect(0, 0, outer_width, outer_height))?;
             let (inner_width, inner_height) = self.settled_size()?;
+
+            // A window that refuses to get narrower is as close as it can be.
             let is_at_min_width = outer_width < MIN_WINDOW_WIDTH && inner_width > outer_width;
             if inner_height == height && (inner_width == width || is_at_min_width) {
                 return Ok(());
@@ -195,10 +197,12 @@ impl<'a> WebDriverSession<'a> {
         loop {
             std::thread::sleep(RESIZE_POLL_INTERVAL);
             let size = self.call(|client| client.execute(script, Vec::new()))?;
-            let size = serde_json::from_value(size).map_err(|error| error.to_string())?;
-            if before.replace(size) == Some(size) {
+            let size: (u32, u32) =
+                serde_json::from_value(size).map_err(|error| error.to_string())?;
+            if before == Some(size) {
                 return Ok(size);
             }
+            before = Some(size);
         }
     }
 }
@@ -238,7 +242,6 @@ impl WebDriverCompatibleCommand for Post {
     }
 }
 
-/// Returns the settings with which the driver starts the browser.
 fn capabilities(kind: BrowserKind, device: DeviceProfile) -> TestResult<Capabilities> {
     let (name, options) = match kind {
         BrowserKind::Chromium => ("goog:chromeOptions", chromium_options(device)),
@@ -285,10 +288,12 @@ fn chromium_options(device: DeviceProfile) -> Value {
 fn firefox_options(device: DeviceProfile) -> Value {
     // Pointer capability flags: 1 is coarse without hover, 6 is fine with hover.
     let pointer = if device.touch { 1 } else { 6 };
+    // Color scheme overrides: 0 is dark, 1 is light.
+    let color_scheme = i32::from(!device.dark);
     let mut options = json!({
         "args": ["-headless"],
         "prefs": {
-            "layout.css.prefers-color-scheme.content-override": i32::from(!device.dark),
+            "layout.css.prefers-color-scheme.content-override": color_scheme,
             "ui.prefersReducedMotion": i32::from(device.reduced_motion),
             "ui.primaryPointerCapabilities": pointer,
             "ui.allPointerCapabilities": pointer,

@@ -58,6 +58,8 @@ const EXPLORE: &str = "index.html#tab=explore";
 /// A recording of another implementation.
 const RECORDING: &str = "index.html#recording=noraft-0.4.0";
 
+/// The times that the scripts pass to `seekTime`, `advance`, `write` and `open` are simulated
+/// microseconds.
 pub(crate) const VIEWS: &[PageView] = &[
     view("first", "index.html", "raftworks.pause()"),
     view(

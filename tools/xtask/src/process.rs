@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use crate::TaskResult;
 use crate::workspace::{target, target_directory};
 
-/// Creates a command, and adapts the user's environment to it. Every child process starts here.
+/// Creates a command, and adapts the user's environment to it. Prefer it to `Command::new`.
 pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
     for (name, value) in std::env::vars_os() {

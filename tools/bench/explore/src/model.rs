@@ -91,11 +91,14 @@ pub struct Cluster {
     /// In-flight messages by fingerprint, each with its number of copies. A message may be
     /// delivered at any time or never, which models reordering and loss.
     network: BTreeMap<u64, (Arc<RaftMessage>, u8)>,
+
+    // How often each limited event has happened so far. `Bounds` has a limit of the same name.
     duplicates: u8,
     commands: u8,
     changes: u8,
     crashes: u8,
     heartbeats: u8,
+
     /// Leader of each term so far.
     pub(crate) leaders: BTreeMap<u64, ServerId>,
     /// Entry at each index, as applied by the first server to reach it.
@@ -174,11 +177,15 @@ impl Cluster {
         self.nodes.iter().map(|node| node.fingerprint()).collect()
     }
 
-    /// Returns the position of the first server that has a pending write.
     fn first_with_pending_write(&self) -> Option<usize> {
         self.nodes
             .iter()
             .position(|node| node.pending_write_count() > 0)
+    }
+
+    fn has_taken_over(&self, slot: usize) -> bool {
+        let server = &self.nodes[slot].server;
+        server.is_leader() && server.commit_index() == server.log().last().index
     }
 
     /// Returns the counts of the transitions that [`Bounds`] limits.
@@ -237,31 +244,40 @@ impl Bounds {
             return true;
         }
 
-        // A leader that commits its own removal steps down, so a second server may have to campaign.
-        let slots = 0..cluster.nodes.len();
-        let recovers = slots.clone().any(|first| {
-            let mut trial = cluster.clone();
-            trial.network.clear();
-            self.takes_over(&mut trial, first)
-                || slots
-                    .clone()
-                    .any(|second| self.takes_over(&mut trial.clone(), second))
-        });
-
+        let recovers = (0..cluster.nodes.len()).any(|slot| self.can_lead_recovery(cluster, slot));
         if recovers && let Ok(mut cache) = cache.lock() {
             cache.insert(keys);
         }
         recovers
     }
 
-    /// Fires only the timer of the server at `slot`, and returns whether it then leads and has
-    /// committed its entire log.
-    fn takes_over(&self, cluster: &mut Cluster, slot: usize) -> bool {
-        (0..MAX_ELECTION_ATTEMPTS).any(|_| {
-            self.run_to_quiescence(cluster, Transition::TimeOut(slot));
-            let server = &cluster.nodes[slot].server;
-            server.is_leader() && server.commit_index() == server.log().last().index
+    /// Returns whether the cluster recovers if all messages in flight are lost and the server at
+    /// `first` campaigns before any other.
+    fn can_lead_recovery(&self, cluster: &Cluster, first: usize) -> bool {
+        let mut trial = cluster.clone();
+        trial.network.clear();
+        let trial = self.after_campaign(trial, first);
+        if trial.has_taken_over(first) {
+            return true;
+        }
+
+        // A leader that commits its own removal steps down, so a second server may have to campaign.
+        (0..trial.nodes.len()).any(|second| {
+            self.after_campaign(trial.clone(), second)
+                .has_taken_over(second)
         })
+    }
+
+    /// Fires only the timer of the server at `slot`, until it has taken over or has used up its
+    /// attempts.
+    fn after_campaign(&self, mut cluster: Cluster, slot: usize) -> Cluster {
+        for _ in 0..MAX_ELECTION_ATTEMPTS {
+            self.run_to_quiescence(&mut cluster, Transition::TimeOut(slot));
+            if cluster.has_taken_over(slot) {
+                break;
+            }
+        }
+        cluster
     }
 
     /// Takes the transition `first`, then completes writes and delivers messages until none are
@@ -271,6 +287,7 @@ impl Bounds {
         while let Some(next) = step {
             match (self.next_state(cluster, next.clone()), next) {
                 (Some(state), _) => *cluster = state,
+                // `next_state` prunes a delivery without an effect, so the message is still there.
                 (None, Transition::Deliver { message, .. }) => {
                     cluster.network.remove(&message);
                 }
@@ -369,7 +386,9 @@ impl Model for Bounds {
         let mut state = last.clone();
         match step {
             Transition::TimeOut(slot) | Transition::Heartbeat(slot) => {
-                state.heartbeats += u8::from(matches!(step, Transition::Heartbeat(_)));
+                if matches!(step, Transition::Heartbeat(_)) {
+                    state.heartbeats += 1;
+                }
                 let deadline = last.nodes[slot].server.deadline()?;
                 let next = last.nodes[slot].step(|server| server.advance(deadline));
                 state.record(slot, next);

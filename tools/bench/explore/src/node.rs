@@ -20,6 +20,7 @@ pub type Log = Vec<Entry<Command>>;
 struct PendingWrite {
     id: WriteId,
     hard_state: Option<HardState>,
+    /// The index from which the stored log is replaced, and the new entries.
     log: Option<(Index, Log)>,
 }
 
@@ -43,6 +44,8 @@ pub struct Node {
     disk_mode: DiskMode,
     /// Initial configuration, for a server that starts with an empty disk.
     members: Arc<Configuration>,
+    /// Hash of `server`, `disk` and `pending_writes`. [`Node::drain`] computes it, so each method
+    /// that returns a new node ends with that call.
     fingerprint: u64,
 }
 
@@ -138,7 +141,6 @@ impl Node {
         }
     }
 
-    /// Completes or queues a write, depending on the [`DiskMode`].
     fn start_write(&mut self, write: PendingWrite) {
         let id = write.id;
         if self.disk_mode == DiskMode::Instant {
@@ -183,14 +185,15 @@ impl Node {
         self.fingerprint = match self.disk_mode {
             // No write is ever pending, so write IDs cannot affect future behavior.
             DiskMode::Instant => fingerprint_ignoring(&state, IgnoredFields::TimesAndWriteIds),
-            _ => fingerprint_of(&state),
+            DiskMode::Slow | DiskMode::Lying => fingerprint_of(&state),
         };
         effects
     }
 }
 
 fn start(config: Config, members: &Configuration, disk: &Saved<Command>) -> Server<Command> {
-    Server::new(config, members.clone(), disk.clone(), 1, Time(0))
+    let seed = 1;
+    Server::new(config, members.clone(), disk.clone(), seed, Time(0))
         .expect("the persisted state is valid")
 }
 
@@ -203,7 +206,7 @@ pub fn fingerprint_of(value: &impl fmt::Debug) -> u64 {
 
 fn fingerprint_ignoring(value: &impl fmt::Debug, ignored: IgnoredFields) -> u64 {
     let mut hasher = DebugHasher {
-        hash: 0xcbf2_9ce4_8422_2325,
+        hash: FNV_OFFSET_BASIS,
         ignored,
         skip: SkipState::Nothing,
         recent_bytes: 0,
@@ -218,6 +221,10 @@ enum IgnoredFields {
     Times,
     TimesAndWriteIds,
 }
+
+const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
+/// 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing.
+const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Hasher for `Debug` output that skips `Config { … }` and the numbers in `Time(…)`,
 /// `timeout_us: …`, `draws: …` and optionally `WriteId(…)`.
@@ -257,6 +264,7 @@ impl DebugHasher {
         for &word in words {
             self.mix(u64::from_be_bytes(word));
         }
+        // The remainder has at most seven bytes, which leaves the top byte for its length.
         let end = pack(rest);
         self.mix(end | (rest.len() as u64) << 56);
 
@@ -267,25 +275,28 @@ impl DebugHasher {
     }
 
     fn mix(&mut self, word: u64) {
-        self.hash = (self.hash ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        self.hash = (self.hash ^ word).wrapping_mul(GOLDEN_RATIO);
         self.hash ^= self.hash >> 32;
     }
 
     /// Returns what to skip next, based on the most recent bytes.
     fn next_skip_state(&self) -> SkipState {
-        const TIME: [u64; 3] = [pack(b"Time("), pack(b"ut_us: "), pack(b"draws: ")];
+        // Only eight bytes are remembered, so a longer marker is recognized by its end.
+        const TIME: u64 = pack(b"Time(");
+        const TIMEOUT_US: u64 = pack(b"ut_us: ");
+        const RNG_DRAWS: u64 = pack(b"draws: ");
         const WRITE: u64 = pack(b"WriteId(");
         const CONFIG: u64 = pack(b"onfig { ");
 
         let last = |bytes: u32| self.recent_bytes & (u64::MAX >> (64 - 8 * bytes));
         match self.recent_bytes as u8 {
-            b'(' if last(5) == TIME[0] => SkipState::Digits,
+            b'(' if last(5) == TIME => SkipState::Digits,
             b'(' if self.recent_bytes == WRITE
                 && self.ignored == IgnoredFields::TimesAndWriteIds =>
             {
                 SkipState::Digits
             }
-            b' ' if TIME[1..].contains(&last(7)) => SkipState::Digits,
+            b' ' if [TIMEOUT_US, RNG_DRAWS].contains(&last(7)) => SkipState::Digits,
             b' ' if self.recent_bytes == CONFIG => SkipState::Braces(1),
             _ => SkipState::Nothing,
         }

@@ -32,7 +32,8 @@ fn logs_match(node: &Node, other: &Node) -> bool {
     let left: Vec<_> = log.range(first, log.last().index).collect();
     let right: Vec<_> = other_log.range(first, other_log.last().index).collect();
 
-    // If the logs are identical up to the last match, they are so up to every earlier one.
+    // It suffices to check the highest index at which the terms agree, because its prefix contains
+    // the prefixes of the lower ones.
     left.iter()
         .zip(&right)
         .rposition(|(ours, theirs)| ours.term == theirs.term)

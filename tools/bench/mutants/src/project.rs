@@ -38,7 +38,6 @@ pub fn copy(root: &Path, folder: &Path, members: &[&str]) -> Outcome {
     write(&library, &(text + SWITCH))
 }
 
-/// Rewrites a workspace manifest so that it lists only `members`.
 fn with_members(manifest: &str, members: &[&str]) -> String {
     let members_line = format!("members = {members:?}");
     let mut lines = Vec::new();

@@ -5,8 +5,6 @@
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::rc::Rc;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use crate::heartbeats::{HEARTBEAT_INTERVAL, MAX_LATENCY, MIN_LATENCY, NODES};
@@ -17,6 +15,9 @@ const MESSAGE_BYTES: usize = 48;
 /// Runs the workload for the simulated duration and returns the number of messages delivered.
 #[cfg(madsim)]
 pub fn madsim(simulated: Duration) -> u64 {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
     use madsim::net::Endpoint;
     use madsim::runtime::Runtime;
 
@@ -78,7 +79,6 @@ pub fn madsim(simulated: Duration) -> u64 {
 /// Placeholder for builds without `--cfg madsim`, in which `main` exits with an error.
 #[cfg(not(madsim))]
 pub fn madsim(_: Duration) -> u64 {
-    let _ = (Arc::new(AtomicU64::new(0)), Relaxed);
     0
 }
 

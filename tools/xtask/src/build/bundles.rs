@@ -24,6 +24,7 @@ pub(crate) fn build() -> TaskResult {
         return Ok(());
     }
 
+    // Before the first installation, the time on the left is `None`, which counts as older.
     let modified_at = |name| modified(&Path::new(PACKAGE).join(name));
     if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
         run(npm_install("ci").current_dir(PACKAGE))?;
@@ -73,6 +74,7 @@ mod tests {
         let lock: serde_json::Value = serde_json::from_str(lock).unwrap();
         let packages = lock["packages"].as_object().unwrap();
         assert!(packages.contains_key("node_modules/quickjs-wasi"));
+        // The entry without a name is our own package.
         for (name, package) in packages.iter().filter(|(name, _)| !name.is_empty()) {
             assert!(package["integrity"].is_string(), "{name}");
             assert!(package["resolved"].is_null(), "{name}");

@@ -27,6 +27,7 @@ pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
     for package in metadata["packages"].as_array().into_iter().flatten() {
         let field = |name: &str| package[name].as_str().unwrap_or_default();
         let id = format!("{} v{}", field("name"), field("version"));
+        // `cargo tree` prints `NAME vVERSION`, sometimes followed by a note in parentheses.
         let is_linked = linked
             .lines()
             .any(|line| line.split(" (").next() == Some(&id));
@@ -38,7 +39,6 @@ pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
     Ok(notices)
 }
 
-/// Appends the license of one package from `cargo metadata`.
 fn append_notice(notices: &mut String, id: &str, package: &Value) -> TaskResult {
     let field = |name: &str| package[name].as_str().unwrap_or_default();
     let license = field("license");
@@ -61,6 +61,7 @@ fn append_notice(notices: &mut String, id: &str, package: &Value) -> TaskResult 
 
 /// Refers to the license files that accompany the notices, for a crate that ships none.
 fn standard_terms(license: &str) -> Option<&'static str> {
+    // With `AND`, several licenses apply at once, so we cannot choose one.
     if license.contains("AND") {
         return None;
     }

@@ -17,7 +17,7 @@ use crate::process::{command, copy_folder, files_in, npm_install, output, run};
 use crate::workspace::target;
 
 const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
-const TYPESCRIPT: &str = "7.1.2";
+const TYPESCRIPT_VERSION: &str = "7.1.2";
 
 /// Files that are packed from the repository instead of from the build.
 const SOURCES: [&str; 5] = [
@@ -28,9 +28,9 @@ const SOURCES: [&str; 5] = [
     "LICENSE-MIT",
 ];
 /// Extensions of the player's files in the build, apart from `embed.html`.
-const ASSETS: [&str; 4] = ["css", "js", "svg", "wasm"];
+const ASSET_EXTENSIONS: [&str; 4] = ["css", "js", "svg", "wasm"];
 /// Name prefixes of the assets that only the full playground loads, apart from those of the Build tab.
-const PLAYGROUND_ONLY: [&str; 3] = ["first.css", "split_dialogs", "worker.js"];
+const PLAYGROUND_ONLY_PREFIXES: [&str; 3] = ["first.css", "split_dialogs", "worker.js"];
 /// The attribute with which `embed.html` links to the playground next to it.
 const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 
@@ -81,7 +81,7 @@ pub(crate) fn test() -> TaskResult {
     pack(None)?;
 
     let reason = "needed to type-check the package";
-    let (typescript, esbuild) = tools::npm_package("typescript", TYPESCRIPT, reason)
+    let (typescript, esbuild) = tools::npm_package("typescript", TYPESCRIPT_VERSION, reason)
         .zip(tools::esbuild())
         .ok_or("the package tests need npm; install Node and try again")?;
 
@@ -97,7 +97,6 @@ pub(crate) fn test() -> TaskResult {
     run(test.env("REACT_APP", &react))
 }
 
-/// Bundles the React app in `project`, and renders its `index.html` in Node.
 fn render_react_app(project: &Path, esbuild_folder: &Path) -> TaskResult {
     let esbuild = |arguments: &[&str]| {
         let mut command = command(esbuild_folder.join("esbuild"));
@@ -142,7 +141,7 @@ fn is_asset(path: &Path) -> bool {
     }
 
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let is_playground_only = PLAYGROUND_ONLY
+    let is_playground_only = PLAYGROUND_ONLY_PREFIXES
         .iter()
         .any(|prefix| name.starts_with(prefix));
     if is_playground_only || bundles::belongs_to_build_tab(&name) {
@@ -150,7 +149,7 @@ fn is_asset(path: &Path) -> bool {
     }
 
     name == notices::FILE
-        || ASSETS
+        || ASSET_EXTENSIONS
             .iter()
             .any(|extension| path.extension() == Some(OsStr::new(extension)))
 }

@@ -22,7 +22,7 @@ const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
 /// Builds the playground for publication.
 pub(crate) fn build() -> TaskResult {
-    let tools = tools::for_playground(true)?;
+    let tools = tools::for_optimized_build()?;
     bundles::build()?;
 
     let mut trunk = command("trunk");
@@ -104,7 +104,6 @@ fn write_build_hash() -> TaskResult {
     Ok(())
 }
 
-/// Returns a name for this build, which contains a hash of all its modules.
 fn build_hash() -> TaskResult<String> {
     let mut modules = code_splitting::lazy_modules(Path::new(DIST))
         .map_err(|error| format!("{DIST}: {error}"))?;

@@ -44,7 +44,7 @@ pub(crate) fn site_folder() -> PathBuf {
 
 /// Serves the playground until Trunk exits.
 pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
-    // These two report a missing Rust target or npm. Installing the tools can take minutes.
+    // Report a missing Rust target or npm first, because installing Trunk can take minutes.
     tools::wasm_target()?;
     let mut bundled_at = None;
     bundle_if_changed(&mut bundled_at);
@@ -60,17 +60,30 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     let served_book = site_folder().join("book");
     let book = build_book(&served_book, &url);
 
-    while is_still_running(&mut trunk)? {
+    loop {
+        std::thread::sleep(POLL_INTERVAL);
+        if has_exited(&mut trunk)? {
+            return Ok(());
+        }
+
         bundle_if_changed(&mut bundled_at);
-        // Trunk empties its folder on every rebuild, possibly in the middle of this copy.
-        if let Some(book) = &book
-            && !served_book.exists()
-            && copy_folder(book, &served_book).is_err()
-        {
-            let _ = std::fs::remove_dir_all(&served_book);
+        if let Some(book) = &book {
+            restore_book(book, &served_book);
         }
     }
-    Ok(())
+}
+
+/// Copies the book back after Trunk has emptied its folder, which it does on every rebuild.
+fn restore_book(book: &Path, served_book: &Path) {
+    if served_book.exists() {
+        return;
+    }
+
+    // Another rebuild can interrupt the copy. Remove what is left, so that the next call retries.
+    let copied = copy_folder(book, served_book);
+    if copied.is_err() {
+        let _ = std::fs::remove_dir_all(served_book);
+    }
 }
 
 /// Builds the files that [`run`] serves, for the tests.
@@ -89,7 +102,7 @@ pub(crate) fn build() -> TaskResult {
 fn trunk(subcommand: &str) -> TaskResult<Command> {
     let mut trunk = command("trunk");
     trunk.args([subcommand, "--dist"]).arg(site_folder());
-    trunk.env("PATH", tools::for_playground(false)?.path);
+    trunk.env("PATH", tools::for_development_build()?);
     Ok(trunk)
 }
 
@@ -106,7 +119,8 @@ fn start_server(serve: &mut Command, port: u16) -> TaskResult<Child> {
 
     // Trunk starts to listen after its first build, even if that build has failed.
     while !has_listener(port) {
-        if !is_still_running(&mut trunk)? {
+        std::thread::sleep(POLL_INTERVAL);
+        if has_exited(&mut trunk)? {
             return Err("trunk serve stopped before it had built the playground".to_owned());
         }
     }
@@ -177,12 +191,12 @@ fn bundle_if_changed(bundled_at: &mut Option<SystemTime>) {
     }
 }
 
-/// Waits for one poll interval. Fails if Trunk has exited with an error.
-fn is_still_running(trunk: &mut Child) -> TaskResult<bool> {
-    std::thread::sleep(POLL_INTERVAL);
+/// Fails if Trunk has exited with an error.
+fn has_exited(trunk: &mut Child) -> TaskResult<bool> {
     match trunk.try_wait().map_err(|error| error.to_string())? {
         Some(status) if !status.success() => Err(format!("trunk serve failed: {status}")),
-        status => Ok(status.is_none()),
+        Some(_) => Ok(true),
+        None => Ok(false),
     }
 }
 

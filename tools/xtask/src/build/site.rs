@@ -166,10 +166,8 @@ pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
     }
 }
 
-/// Chooses the book's preprocessors, and sets a `PATH` that has them and mdBook.
-///
-/// They are found through `PATH`, because mdBook splits their commands at spaces.
 fn set_up_preprocessors(mdbook: &mut Command, options: &BookOptions<'_>) -> TaskResult {
+    // The preprocessors are found through `PATH`, because mdBook splits their commands at spaces.
     let mut folders = vec![tools::mdbook()?];
     if let Some(cli_folder) = &options.cli_folder {
         folders.push(cli_folder.clone());

@@ -18,7 +18,7 @@ use crate::install::tools;
 use crate::process::{cargo, run};
 use crate::workspace::target;
 
-/// Limits in bytes, after brotli compression. Each of the [`ENTRY_POINTS`] has one too.
+// Limits in bytes, after brotli compression. Each of the `ENTRY_POINTS` has one too.
 const FIRST_ANIMATION_LIMIT: usize = 25_000;
 const ELEMENT_LIMIT: usize = 10_000;
 const EDITOR_LIMIT: usize = 160_000;
@@ -121,14 +121,12 @@ pub(crate) fn check() -> TaskResult {
     Err(format!("download too large: {}", exceeded.join("; ")))
 }
 
-/// A group of files with a limit on their total size after brotli compression.
 struct Download {
     name: &'static str,
     size: Size,
     limit: usize,
 }
 
-/// Measures every download that has a limit.
 fn limited_downloads() -> TaskResult<Vec<Download>> {
     let mut sizes = Sizes::default();
     let mut downloads = Vec::new();
@@ -150,6 +148,7 @@ fn limited_downloads() -> TaskResult<Vec<Download>> {
 
 /// Like [`check`], but also prints the sizes of the lazy modules and of the core.
 pub(crate) fn print() -> TaskResult {
+    // An exceeded limit fails only at the end, and only with the compiler for which it was set.
     let within_limits = check();
     print_lazy_modules()?;
     print_core()?;
@@ -179,11 +178,7 @@ fn print_lazy_modules() -> TaskResult {
 
 /// Prints the WebAssembly size of the core, linked with a driver that uses all of its features.
 fn print_core() -> TaskResult {
-    tools::rustup(
-        "target",
-        tools::WASM,
-        "needed to measure the size of the core",
-    )?;
+    tools::rustup_target(tools::WASM, "needed to measure the size of the core")?;
 
     let mut build = cargo(&["build", "--quiet", "--profile", "small"]);
     build.args(["--package", "driver", "--target", tools::WASM]);

@@ -3,7 +3,8 @@
 //! resulting sites in a browser.
 //!
 //! The second word of a code block's info string says what to do with the block. A shell block is
-//! run in that directory, and any other block is appended to that file.
+//! run in that directory, a `raft` block becomes `lesson.raft`, and any other block is appended to
+//! the file of that name. A block without a second word is skipped.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -21,7 +22,7 @@ use crate::process::{build_test_programs, command, npm_install, path_with, run a
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.
 const PLAYER: &str = "https://example.com/raftworks/";
-const PYTHON: [&str; 7] = [
+const PYTHON_PACKAGES: [&str; 7] = [
     "mkdocs==1.6.1",
     "mkdocs-material==9.6.14",
     "sphinx==8.1.3",
@@ -29,6 +30,14 @@ const PYTHON: [&str; 7] = [
     "ipykernel==6.29.5",
     "readme-renderer==44.0",
     "cmarkgfm==2024.11.20",
+];
+/// webpack is pinned because some later versions break Docusaurus 3.
+const DOCUSAURUS_PACKAGES: [&str; 5] = [
+    "@docusaurus/core@3.10.2",
+    "@docusaurus/preset-classic@3.10.2",
+    "react@19",
+    "react-dom@19",
+    "webpack@5.102.1",
 ];
 /// The directory and command with which each tool builds its site.
 const BUILDS: [(&str, &str); 6] = [
@@ -51,20 +60,20 @@ const BUILDS: [(&str, &str); 6] = [
 pub(crate) fn check() -> TaskResult {
     playground::build()?;
     let folder = create_folder_with_package()?;
-    let path = path_with(&[
+    let search_path = path_with(&[
         build_test_programs()?,
-        tools::python(&PYTHON, "needed to build the recipes")?,
+        tools::python(&PYTHON_PACKAGES, "needed to build the recipes")?,
         tools::mdbook()?,
     ])?;
 
-    follow_page(&folder, &path)?;
+    follow_page(&folder, &search_path)?;
     let notebook = notebook(&folder.join("jupyter/cell.py"))?;
     write(&folder.join("jupyter/raft.ipynb"), &notebook)?;
 
     for (directory, command) in BUILDS {
-        shell(command, &folder.join(directory), &path)?;
+        shell(command, &folder.join(directory), &search_path)?;
     }
-    docusaurus(&folder.join("docusaurus"))?;
+    build_docusaurus(&folder.join("docusaurus"))?;
 
     let mut test = playground::end_to_end(Browser::Chromium)?;
     test.args(["test", "--filter", "every_recipe_shows_a_cluster"]);
@@ -76,7 +85,6 @@ pub(crate) fn check() -> TaskResult {
     result
 }
 
-/// Creates the folder of the recipes, with only the npm tarball in it. Returns its absolute path.
 fn create_folder_with_package() -> TaskResult<PathBuf> {
     let folder =
         std::path::absolute(Path::new(DIST).join("recipes")).map_err(|error| error.to_string())?;
@@ -90,7 +98,7 @@ fn create_folder_with_package() -> TaskResult<PathBuf> {
 }
 
 /// Runs the page's commands and writes its files, in order.
-fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
+fn follow_page(folder: &Path, search_path: &OsStr) -> TaskResult {
     let page = std::fs::read_to_string(PAGE).map_err(|error| format!("{PAGE}: {error}"))?;
     let mut events = Parser::new(&page);
     while let Some(event) = events.next() {
@@ -108,10 +116,11 @@ fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
             Some(("raft", _)) => write(&folder.join("lesson.raft"), &block)?,
             Some(("sh", directory)) => {
                 let script = block.replace("path/to", &format!("'{}'", folder.display()));
-                shell(&script, &folder.join(directory), path)?;
+                shell(&script, &folder.join(directory), search_path)?;
             }
             Some((_, name)) => {
                 let file = folder.join(name);
+                // The file need not exist yet.
                 let existing = std::fs::read_to_string(&file).unwrap_or_default();
                 write(&file, &(existing + &block.replace(PLAYER, "/")))?;
             }
@@ -120,13 +129,13 @@ fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
     Ok(())
 }
 
-fn shell(script: &str, directory: &Path, path: &OsStr) -> TaskResult {
+fn shell(script: &str, directory: &Path, search_path: &OsStr) -> TaskResult {
     std::fs::create_dir_all(directory).map_err(|error| error.to_string())?;
     run_command(
         command("sh")
             .args(["-ec", script])
             .current_dir(directory)
-            .env("PATH", path),
+            .env("PATH", search_path),
     )
 }
 
@@ -137,16 +146,7 @@ fn write(file: &Path, text: &str) -> TaskResult {
     std::fs::write(file, text).map_err(fail)
 }
 
-/// webpack is pinned because some later versions break Docusaurus 3.
-const DOCUSAURUS: [&str; 5] = [
-    "@docusaurus/core@3.10.2",
-    "@docusaurus/preset-classic@3.10.2",
-    "react@19",
-    "react-dom@19",
-    "webpack@5.102.1",
-];
-
-fn docusaurus(folder: &Path) -> TaskResult {
+fn build_docusaurus(folder: &Path) -> TaskResult {
     // The test serves the site from a subdirectory.
     let settings = folder.join("docusaurus.config.js");
     let text = std::fs::read_to_string(&settings).map_err(|error| error.to_string())?;
@@ -154,7 +154,11 @@ fn docusaurus(folder: &Path) -> TaskResult {
     write(&settings, &text.replace(r#"baseUrl: "/""#, here))?;
 
     write(&folder.join("package.json"), "{ \"private\": true }\n")?;
-    run_command(npm_install("install").args(DOCUSAURUS).current_dir(folder))?;
+    run_command(
+        npm_install("install")
+            .args(DOCUSAURUS_PACKAGES)
+            .current_dir(folder),
+    )?;
 
     let mut build = command(folder.join("node_modules/.bin/docusaurus"));
     build.env("DOCUSAURUS_DISABLE_TELEMETRY", "1");

@@ -109,7 +109,8 @@ impl ImportGraph {
                 continue;
             };
 
-            // An item of the root or of another crate imports nothing here, so it closes no cycle.
+            // A name that the root imports stands for the module that it comes from. `to` can also
+            // be an item of the root or another crate, but no edge leaves those to close a cycle.
             let to = self.root_names.get(first).unwrap_or(first);
             if to == from || self.imports_of(from).any(|import| import.to == *to) {
                 continue;

@@ -58,11 +58,12 @@ pub(crate) fn run() -> TaskResult {
 fn publish_missing(registry: &mut impl Registry, crates: &[String]) -> TaskResult {
     // Each wait admits at least one crate.
     for _ in 0..=crates.len() {
-        let missing: Vec<&str> = crates
-            .iter()
-            .map(String::as_str)
-            .filter(|name| !registry.has(name))
-            .collect();
+        let mut missing = Vec::new();
+        for name in crates {
+            if !registry.has(name) {
+                missing.push(name.as_str());
+            }
+        }
         if missing.is_empty() {
             return Ok(());
         }
@@ -85,6 +86,7 @@ mod tests {
         crates: Vec<String>,
         allowance: usize,
         waits: usize,
+        /// The crate whose upload fails for another reason than the rate limit.
         broken: Option<&'static str>,
     }
 
@@ -125,6 +127,7 @@ mod tests {
             ..LimitedRegistry::default()
         };
         assert_eq!(publish_missing(&mut registry, &names()), Ok(()));
+        // Of the 13 crates, each one after the first 5 costs a wait.
         assert_eq!((registry.crates, registry.waits), (names(), 8));
     }
 

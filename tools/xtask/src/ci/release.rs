@@ -107,6 +107,7 @@ fn members() -> TaskResult<Vec<Member>> {
     let members = packages.map(|package| Member {
         name: text(&package["name"]),
         manifest: text(&package["manifest_path"]),
+        // `publish = false` appears as an empty list of registries, and the default as null.
         is_published: package["publish"].is_null(),
     });
     Ok(members.collect())

@@ -9,7 +9,7 @@ use crate::process::{cargo, command, output, run};
 
 /// Checks the formatting of all Cargo workspaces.
 pub(crate) fn rustfmt() -> TaskResult {
-    tools::rustup("component", "rustfmt", "needed to check formatting")?;
+    tools::rustup_component("rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     benchmark_formatting()?;
     adapters::check_formatting()
@@ -46,7 +46,7 @@ pub(crate) fn gofmt() -> TaskResult {
 
 /// Lints all crates for the host, and the playground for WebAssembly too.
 pub(crate) fn clippy() -> TaskResult {
-    tools::rustup("component", "clippy", "needed to run the lints")?;
+    tools::rustup_component("clippy", "needed to run the lints")?;
     tools::wasm_target()?;
 
     let deny_warnings = ["--quiet", "--", "-D", "warnings"];

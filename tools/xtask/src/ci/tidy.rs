@@ -39,6 +39,7 @@ pub(crate) fn check() -> TaskResult {
 
     let mut problems = Vec::new();
     for file in files.lines().filter(|file| Path::new(file).is_file()) {
+        // A file that is not UTF-8, such as an image, has no lines to check.
         let Ok(text) = std::fs::read_to_string(file) else {
             continue;
         };
@@ -62,6 +63,7 @@ fn is_unregistered_test(file: &Path) -> bool {
     };
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
 
+    // `lacks` is false if the other file does not exist, which exempts folders without an `all.rs`.
     let lacks = |other: &str, line: String| {
         std::fs::read_to_string(file.with_file_name(other))
             .is_ok_and(|text| !text.lines().any(|other_line| other_line == line))
@@ -96,6 +98,7 @@ fn check_copies(text: &str, report: &mut impl FnMut(usize, String)) {
             .take_while(|line| *line != "```")
             .collect();
 
+        // A missing original reads as empty, and so is reported as different.
         let original = std::fs::read_to_string(path).unwrap_or_default();
         if copy.is_empty() || !original.lines().collect::<Vec<_>>().ends_with(&copy) {
             report(number, format!("the code block differs from {path}"));
@@ -194,7 +197,7 @@ mod tests {
         let page =
             |code: &str| format!("Text\n<!-- Copy of Cargo.toml -->\n\n```toml\n{code}```\n");
 
-        assert_eq!(lines_with_problems(&page(&original)), [0; 0]);
+        assert!(lines_with_problems(&page(&original)).is_empty());
         assert_eq!(
             lines_with_problems(&page(&original.replace("name", "title"))),
             [2]

@@ -177,11 +177,9 @@ impl Host {
             .filter_map(|prerequisite| prerequisite.debian_package())
             .collect();
 
-        if !packages.is_empty()
-            && self.can_use_apt()
-            && let Err(error) = apt_install(&packages)
-        {
-            println!("{error}");
+        if !packages.is_empty() && self.can_use_apt() {
+            // A failure is only printed, because the result lists what is still missing.
+            apt_install(&packages).unwrap_or_else(|error| println!("{error}"));
         }
         self.missing(&missing)
     }

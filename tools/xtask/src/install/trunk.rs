@@ -32,8 +32,8 @@ const ARCHIVES: [(&str, &str); 4] = [
     ),
 ];
 
-/// Downloads a prebuilt tool into `folder`. Returns `false` if there is none for this host or the
-/// download fails.
+/// Downloads a tool into `folder`. Returns `false` if it is not the pinned release of Trunk, if
+/// there is no archive for this host, or if downloading or unpacking fails.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     let host = host_triple().unwrap_or_default();
     let Some((_, digest)) = ARCHIVES.iter().find(|(triple, _)| *triple == host) else {
@@ -45,7 +45,10 @@ pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
 
     let releases = "https://github.com/trunk-rs/trunk/releases/download";
     let url = format!("{releases}/v{version}/trunk-{host}.tar.gz");
-    download(&url).is_some_and(|archive| unpack(&archive, digest, folder))
+    let Some(archive) = download(&url) else {
+        return false;
+    };
+    unpack(&archive, digest, folder)
 }
 
 fn download(url: &str) -> Option<Vec<u8>> {

@@ -5,6 +5,7 @@ use crate::install::tools;
 use crate::process::{command, run};
 
 const CARGO_LLVM_COV: &str = "0.8.5";
+/// Regular expression for the source files to leave out of the report.
 const OTHER_CRATES: &str = "/(crates|scenarios|fuzzer|registry|rustc|rustlib)/";
 
 /// Fuzzes `COVERAGE_SEEDS` seeds (3,000 by default), then prints the line coverage of each file of
@@ -13,7 +14,7 @@ pub(crate) fn measure() -> TaskResult {
     let reason = "needed to measure coverage";
     // `cargo llvm-cov` takes the LLVM tools from these variables, or else from rustup.
     if std::env::var_os("LLVM_COV").is_none() || std::env::var_os("LLVM_PROFDATA").is_none() {
-        tools::rustup("component", "llvm-tools", reason)?;
+        tools::rustup_component("llvm-tools", reason)?;
     }
     let name = "cargo-llvm-cov";
     let folder = tools::install_crate(name, CARGO_LLVM_COV, name, reason, &["--locked"])?;
@@ -27,5 +28,7 @@ pub(crate) fn measure() -> TaskResult {
     command.args(["--no-rustc-wrapper", "--no-default-ignore-filename-regex"]);
     command.args(["--ignore-filename-regex", OTHER_CRATES]);
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "1");
-    run(command.args(["--", "0", &seeds]))
+
+    let first_seed = "0";
+    run(command.args(["--", first_seed, &seeds]))
 }

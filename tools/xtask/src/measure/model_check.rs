@@ -15,11 +15,14 @@ pub(crate) struct ModelCheckArguments {
 
 /// Runs `cargo xtask model-check`.
 pub(crate) fn run(arguments: &ModelCheckArguments) -> TaskResult {
-    model_check(arguments.all)
+    if arguments.all {
+        check_all_cases()
+    } else {
+        run_package("explore", &[])
+    }
 }
 
-/// Model-checks a small cluster. `all` selects larger bounds.
-pub(crate) fn model_check(all: bool) -> TaskResult {
-    let all = all.then(|| "--all".to_owned());
-    run_package("explore", all.as_slice())
+/// Includes the cases with larger bounds, which take minutes.
+pub(crate) fn check_all_cases() -> TaskResult {
+    run_package("explore", &["--all".to_owned()])
 }

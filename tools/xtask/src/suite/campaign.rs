@@ -22,7 +22,7 @@ use crate::process::{cargo, run as run_command};
 use crate::workspace::target;
 
 /// The shards of the step `go`, each with the filter for its tests.
-const GO_SHARDS: [(&str, &str); 5] = [
+const GO_SHARD_FILTERS: [(&str, &str); 5] = [
     ("planted", "go::campaign::each_planted_bug"),
     ("hashicorp", "go::campaign::search_finds"),
     ("mutex", "go::campaign::mutex_style"),
@@ -31,17 +31,16 @@ const GO_SHARDS: [(&str, &str); 5] = [
 ];
 
 /// The shards of the step `stages`, each with the filter for its tests.
-const STAGE_SHARDS: [(&str, &str); 4] = [
+const STAGE_SHARD_FILTERS: [(&str, &str); 4] = [
     ("designs", "fairness::every_design"),
     ("solutions", "fairness::every_solution"),
     ("bugs", "strength::every_bug"),
     ("last", "strength::the_last_stage"),
 ];
 
-/// Number of shards of the steps `claims`, `seeds` and `mutants`.
-const CLAIM_SHARDS: u64 = 5;
-const SEED_SHARDS: u64 = 5;
-const MUTANT_SHARDS: u64 = 32;
+const CLAIM_SHARD_COUNT: u64 = 5;
+const SEED_SHARD_COUNT: u64 = 5;
+const MUTANT_SHARD_COUNT: u64 = 32;
 
 /// Runs `cargo xtask campaign`.
 pub(crate) fn run(selection: &Selection) -> TaskResult {
@@ -170,13 +169,13 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
         );
     }
 
-    for (shard, filter) in GO_SHARDS {
+    for (shard, filter) in GO_SHARD_FILTERS {
         let description = "`raftworks go` finds bugs, and passes correct code with 5,000 seeds";
         let run = move || adapters::run_go_tests_optimized(filter);
         steps.push(Step::new(format!("go/{shard}"), description, run).needs(&[GO]));
     }
 
-    for (shard, filter) in STAGE_SHARDS {
+    for (shard, filter) in STAGE_SHARD_FILTERS {
         let description = "safe designs pass every stage, and each bug fails in its stage";
         steps.push(Step::new(
             format!("stages/{shard}"),
@@ -204,7 +203,7 @@ fn oracle_steps() -> Vec<Step> {
     steps.extend(shards(
         "claims",
         "every statement about 100,000 random runs is true",
-        CLAIM_SHARDS,
+        CLAIM_SHARD_COUNT,
         claims,
     ));
     steps
@@ -226,7 +225,7 @@ fn core_steps() -> Vec<Step> {
         Step::new(
             "states",
             "model checking of a three-server cluster with larger bounds",
-            model_check,
+            model_check::check_all_cases,
         ),
         Step::new(
             "coverage",
@@ -247,13 +246,13 @@ fn core_steps() -> Vec<Step> {
     steps.extend(shards(
         "seeds",
         "fuzzing of a million seeds with all fault types",
-        SEED_SHARDS,
+        SEED_SHARD_COUNT,
         seeds,
     ));
     steps.extend(shards(
         "mutants",
         "mutation testing of the core with cargo-mutants",
-        MUTANT_SHARDS,
+        MUTANT_SHARD_COUNT,
         mutants,
     ));
     steps
@@ -316,7 +315,8 @@ fn seeds(shard: Shard) -> TaskResult {
     run_command(fuzz.arg("--json-lines").arg(results))
 }
 
-/// Runs a test in a release build, with an environment variable that makes it run longer.
+/// Runs a test in a release build, with an environment variable that makes it run longer. An empty
+/// `filter` selects all tests of the test program.
 fn run_extended_test(
     package: &str,
     test: &str,
@@ -331,7 +331,7 @@ fn run_extended_test(
 }
 
 fn claims(shard: Shard) -> TaskResult {
-    // The words are checked at every event, so fewer runs suffice.
+    // This test checks the text at every event of a run, so fewer runs suffice.
     let seeds = shard.seeds(0, 2_500);
     run_extended_test(
         "raftworks-view",
@@ -377,10 +377,6 @@ fn lab_claims() -> TaskResult {
     run_extended_test("raftworks-labs", "claims", "", ("LAB_CLUSTERS", "0..200"))
 }
 
-fn model_check() -> TaskResult {
-    model_check::model_check(true)
-}
-
 fn handwritten_mutants() -> TaskResult {
     mutants::handwritten(&["--subtle".to_owned()])
 }
@@ -404,6 +400,7 @@ mod tests {
     #[test]
     fn shards_cover_every_seed_once() {
         let ranges = [0, 1, 2].map(|index| Shard { index, count: 3 }.seeds(100, 10));
+        // Ten seeds from 100 on. The last shard takes the one that is left over.
         assert_eq!(ranges, ["100..103", "103..106", "106..110"]);
     }
 }

@@ -31,6 +31,7 @@ pub(crate) struct TestArguments {
 /// Runs `cargo xtask test`.
 pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
     let mut all = default_steps();
+    // `--only` can name any step, even without `--full`.
     if arguments.full || !arguments.selection.only.is_empty() {
         all.extend(static_checks());
         all.extend(full_steps());
@@ -199,11 +200,7 @@ fn ignored_tests(filters: &[&str]) -> TaskResult {
 
 fn no_std() -> TaskResult {
     for target in ["wasm32v1-none", "thumbv7em-none-eabihf"] {
-        tools::rustup(
-            "target",
-            target,
-            "needed to check that the core builds as no_std",
-        )?;
+        tools::rustup_target(target, "needed to check that the core builds as no_std")?;
 
         // Deny warnings: without the `ablation` feature some code may be unused, and users of the
         // crate would see that.

@@ -7,6 +7,7 @@ mod catalog;
 mod unseen;
 mod witnesses;
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,9 +20,11 @@ use crate::project::{self, Outcome};
 const SEED_LIMIT: u64 = 20_000;
 /// CPU time after which a mutant is taken to loop forever.
 const HANG_SECONDS: u64 = 600;
+/// Virtual memory beyond which a mutant is taken to allocate without bound.
+const MEMORY_LIMIT_KIB: u64 = 4_000_000;
 /// Share of the unseen mutants that the fuzzer must find.
 const REQUIRED_PERCENT: usize = 90;
-/// The mutant ID that selects the unmutated core.
+/// Mutants are numbered from 1, so this ID activates none.
 const NO_MUTANT: u32 = 0;
 
 /// Manifest of a workspace that contains only the fuzzer, so that it builds quickly.
@@ -36,6 +39,7 @@ debug = false
 /// The list of mutants to use.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Suite {
+    /// The mutants in `catalog`.
     Subtle,
     /// The unseen mutants, whose witnesses are verified before fuzzing.
     Unseen,
@@ -51,7 +55,7 @@ struct Detection {
 }
 
 impl Detection {
-    /// Parses the output of [`fuzz`].
+    /// Returns `None` for the empty output with which [`fuzz`] reports that all seeds passed.
     fn parse(output: &str) -> Option<Detection> {
         let mut words = output.trim().splitn(3, ' ');
         Some(Detection {
@@ -88,7 +92,7 @@ pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
         return Ok(());
     }
 
-    let program = build(root, &folder)?;
+    let program = build_fuzzer(root, &folder)?;
     let missed = search_all(&program, &mutants)?;
     if suite == Suite::Unseen {
         check_detection_rate(mutants.len() - missed.len(), mutants.len())
@@ -158,18 +162,19 @@ fn mutated_sources(
     root: &Path,
     all: &[HandwrittenMutant],
 ) -> Outcome<BTreeMap<&'static str, String>> {
-    let mut files = BTreeMap::new();
+    let mut files: BTreeMap<&str, String> = BTreeMap::new();
     let mut replaced = BTreeSet::new();
     for mutant in all {
         let HandwrittenMutant { file, original, .. } = *mutant;
-        if !replaced.insert((file, original)) {
+        let is_first_at_expression = replaced.insert((file, original));
+        if !is_first_at_expression {
             continue;
         }
 
-        if !files.contains_key(file) {
-            files.insert(file, project::read(&source(root, file))?);
-        }
-        let text = files.entry(file).or_default();
+        let text = match files.entry(file) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(project::read(&source(root, file))?),
+        };
         let occurrences = text.matches(original).count();
         if occurrences != 1 {
             return Err(format!(
@@ -217,8 +222,7 @@ fn copy_sources(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf>
     Ok(folder)
 }
 
-/// Builds the fuzzer against the mutated core in `folder`, and returns its path.
-fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
+fn build_fuzzer(root: &Path, folder: &Path) -> Outcome<PathBuf> {
     let workspace = folder.join("tools/bench");
     project::copy_folder(&root.join("tools/bench/fuzzer"), &workspace.join("fuzzer"))?;
     project::write(&workspace.join("Cargo.toml"), FUZZER_WORKSPACE)?;
@@ -260,9 +264,9 @@ fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
 
 /// Runs the fuzzer and returns its output: `SEED SECONDS FAILURE`, or nothing if all seeds passed.
 fn fuzz(program: &Path, id: u32, first: u64, count: u64) -> Outcome<String> {
-    // A mutant may loop forever or allocate without bound.
-    let limited =
-        format!("ulimit -t {HANG_SECONDS}; ulimit -v 4000000; exec \"$0\" {first} {count}");
+    let limited = format!(
+        "ulimit -t {HANG_SECONDS}; ulimit -v {MEMORY_LIMIT_KIB}; exec \"$0\" {first} {count}"
+    );
     let output = Command::new("sh")
         .args(["-c", &limited])
         .arg(program)
@@ -273,6 +277,8 @@ fn fuzz(program: &Path, id: u32, first: u64, count: u64) -> Outcome<String> {
     if output.status.success() {
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     } else {
+        // The fuzzer catches panics, so it has presumably hit a limit. It could not print the seed
+        // that it had reached, so `first` stands in for that.
         Ok(format!("{first} {HANG_SECONDS} timeout"))
     }
 }

@@ -1,13 +1,17 @@
-//! Checks that mutants are harmful, by running the witness test of each.
+//! Checks that mutants are harmful, by running the witness of each: a test with the mutant's name
+//! that passes on the real core and fails with the mutant.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-use super::NO_MUTANT;
 use super::catalog::HandwrittenMutant;
+use super::{MEMORY_LIMIT_KIB, NO_MUTANT};
 use crate::project::{self, Outcome};
+
+/// CPU time after which a witness is taken to loop forever.
+const HANG_SECONDS: u64 = 30;
 
 /// Manifest of a package that contains only the witnesses, so that it builds quickly.
 const MANIFEST: &str = r#"
@@ -30,7 +34,7 @@ debug = false
 /// Checks that all witnesses pass without a mutant, and that each of `mutants` fails its own.
 /// `folder` contains the mutated core.
 pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
-    let program = build(folder)?;
+    let program = build_test_program(folder)?;
     let baseline = run(&program, NO_MUTANT, None)?;
     if !baseline.status.success() {
         let report = String::from_utf8_lossy(&baseline.stdout);
@@ -40,13 +44,12 @@ pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
     let list = list_tests(&program)?;
     let mut unverified = Vec::new();
     for &(id, mutant) in mutants {
-        // The name of a test starts with its module.
-        let suffix = format!("::{}", mutant.name.replace('-', "_"));
-        let witness = list
-            .lines()
-            .filter_map(|line| line.strip_suffix(": test"))
-            .find(|test| test.ends_with(&suffix));
-        if witness.is_none() || run(&program, id, witness)?.status.success() {
+        let Some(witness) = find_witness(&list, mutant) else {
+            unverified.push(mutant.name);
+            continue;
+        };
+        let mutated = run(&program, id, Some(witness))?;
+        if mutated.status.success() {
             unverified.push(mutant.name);
         }
     }
@@ -62,8 +65,7 @@ pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
     }
 }
 
-/// Builds the test program with the witnesses, and returns its path.
-fn build(folder: &Path) -> Outcome<PathBuf> {
+fn build_test_program(folder: &Path) -> Outcome<PathBuf> {
     let package = folder.join("witnesses");
     std::fs::create_dir_all(&package).map_err(|error| format!("{}: {error}", package.display()))?;
     project::write(&package.join("Cargo.toml"), MANIFEST)?;
@@ -99,12 +101,20 @@ fn list_tests(program: &Path) -> Outcome<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
+fn find_witness<'a>(list: &'a str, mutant: &HandwrittenMutant) -> Option<&'a str> {
+    // The name of a test starts with its module.
+    let suffix = format!("::{}", mutant.name.replace('-', "_"));
+    list.lines()
+        .filter_map(|line| line.strip_suffix(": test"))
+        .find(|test| test.ends_with(&suffix))
+}
+
 /// Runs one witness, or all of them, with mutant `id` active.
 fn run(program: &Path, id: u32, witness: Option<&str>) -> Outcome<Output> {
-    // A mutant may loop forever or allocate without bound.
-    let limited = "ulimit -t 30; ulimit -v 4000000; exec \"$0\" --test-threads 1 --exact \"$@\"";
+    let limits = format!("ulimit -t {HANG_SECONDS}; ulimit -v {MEMORY_LIMIT_KIB}");
+    let limited = format!("{limits}; exec \"$0\" --test-threads 1 --exact \"$@\"");
     Command::new("sh")
-        .args(["-c", limited])
+        .args(["-c", &limited])
         .arg(program)
         .args(witness)
         .env("RAFTWORKS_MUTANT", id.to_string())

@@ -8,6 +8,9 @@ use serde_json::{Value, json};
 use crate::TaskResult;
 
 /// Something with an address: a question, chapter, step, challenge, rule or glossary term.
+///
+/// The templates and the search treat all kinds alike, so they share this type. A field that does
+/// not apply to a kind is empty.
 #[derive(Default, Serialize)]
 pub(super) struct Page {
     /// The last part of a short address.
@@ -23,6 +26,7 @@ pub(super) struct Page {
     pub(super) aliases: Vec<String>,
     /// The playground's fragment to which a short address redirects.
     pub(super) fragment: String,
+    /// Only a question has one.
     pub(super) answer: Option<Answer>,
 }
 
@@ -42,7 +46,7 @@ impl Page {
     }
 }
 
-/// Returns the rows of the search index.
+/// Returns the rows of the search index. `static/learn/search.js` reads their fields by position.
 pub(super) fn search_entries(pages: &[Page]) -> Value {
     let entry = |page: &Page| json!([page.url, page.title, page.section, page.text, page.aliases]);
     pages.iter().map(entry).collect()

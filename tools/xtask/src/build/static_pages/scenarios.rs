@@ -1,6 +1,8 @@
 //! Reads titles and captions from scenario files. Using the real parser would make every task wait
 //! for a build of the simulator.
 
+use std::path::Path;
+
 use super::page::{Page, read};
 use crate::TaskResult;
 use crate::process::files_in;
@@ -8,17 +10,42 @@ use crate::process::files_in;
 /// The keywords that make a line a step of its chapter.
 const CAPTIONS: [&str; 3] = ["say", "ask", "takeaway"];
 
-/// A scenario file and the page that describes it.
+/// A folder of scenarios, each of which gets a short address that redirects to the playground.
+struct Collection {
+    /// The folder in `scenarios/`.
+    source_folder: &'static str,
+    /// The folder of the short addresses in the site.
+    site_folder: &'static str,
+    /// The playground's URL fragment, up to the scenario's name.
+    fragment_prefix: &'static str,
+}
+
+const CHAPTERS: Collection = Collection {
+    source_folder: "chapters",
+    site_folder: "learn",
+    fragment_prefix: "tab=learn&v=2&play=1&scenario=",
+};
+const CHALLENGES: Collection = Collection {
+    source_folder: "challenges",
+    site_folder: "challenge",
+    fragment_prefix: "tab=explore&v=2&scenario=challenge-",
+};
+const RULES: Collection = Collection {
+    source_folder: "rules",
+    site_folder: "rule",
+    fragment_prefix: "tab=break-it&rule=",
+};
+
 struct ScenarioFile {
-    /// The number at the start of the file name, or 0.
-    number: u32,
+    /// The number at the start of the file name. Rules have none.
+    number: Option<u32>,
     text: String,
     page: Page,
 }
 
 /// Returns the chapters and their steps.
 pub(super) fn course() -> TaskResult<(Vec<Page>, Vec<Page>)> {
-    let files = read_folder("chapters", "learn", "tab=learn&v=2&play=1&scenario=")?;
+    let files = read_collection(&CHAPTERS)?;
 
     let mut chapters = Vec::new();
     let mut steps = Vec::new();
@@ -34,18 +61,17 @@ pub(super) fn course() -> TaskResult<(Vec<Page>, Vec<Page>)> {
 }
 
 pub(super) fn challenges() -> TaskResult<Vec<Page>> {
-    let fragment = "tab=explore&v=2&scenario=challenge-";
-    let files = read_folder("challenges", "challenge", fragment)?;
+    let files = read_collection(&CHALLENGES)?;
     Ok(files.into_iter().map(|file| file.page).collect())
 }
 
 pub(super) fn rules() -> TaskResult<Vec<Page>> {
-    let files = read_folder("rules", "rule", "tab=break-it&rule=")?;
+    let files = read_collection(&RULES)?;
     Ok(files.into_iter().map(|file| file.page).collect())
 }
 
-/// Returns the page of a chapter's step. The first sentence of the caption is its title.
 fn step_page(chapter: &Page, step: u32, caption: &str) -> Page {
+    // The first sentence of the caption becomes the title.
     let plain = caption.replace("**", "");
     let end = [". ", "? "].iter().filter_map(|end| plain.find(end)).min();
     let (headline, details) = plain.split_at(end.map_or(plain.len(), |end| end + 1));
@@ -74,47 +100,55 @@ fn quoted(scenario: &str, keyword: &str) -> Option<String> {
     Some(rest[..end].replace("\\\"", "\""))
 }
 
-/// Reads the scenarios in a folder, in the order of their numbers. Each name completes `fragment`.
-fn read_folder(folder: &str, section: &str, fragment: &str) -> TaskResult<Vec<ScenarioFile>> {
+fn read_collection(collection: &Collection) -> TaskResult<Vec<ScenarioFile>> {
     let mut scenarios = Vec::new();
-    for file in files_in(format!("scenarios/{folder}"))? {
-        // Chapters and challenges are numbered, but their addresses are not.
-        let stem = file.file_stem().unwrap_or_default().to_string_lossy();
-        let (number, name): (u32, &str) = stem
-            .split_once('-')
-            .and_then(|(number, name)| Some((number.parse().ok()?, name)))
-            .unwrap_or((0, &stem));
-
-        let text = read(&file)?;
-        let (title, about) = quoted(&text, "title")
-            .zip(quoted(&text, "about"))
-            .ok_or_else(|| format!("{} needs a title and a description", file.display()))?;
-        let goals = text
-            .lines()
-            .filter_map(|line| quoted(line, "goal"))
-            .collect::<Vec<_>>()
-            .join(" ");
-
-        let page = Page {
-            name: name.to_owned(),
-            url: format!("{section}/{name}/"),
-            title,
-            text: if goals.is_empty() { about } else { goals },
-            fragment: format!("{fragment}{name}"),
-            ..Page::default()
-        };
-        scenarios.push(ScenarioFile { number, text, page });
+    for file in files_in(format!("scenarios/{}", collection.source_folder))? {
+        scenarios.push(read_scenario(&file, collection)?);
     }
-
     scenarios.sort_by_key(|scenario| scenario.number);
     Ok(scenarios)
+}
+
+fn read_scenario(file: &Path, collection: &Collection) -> TaskResult<ScenarioFile> {
+    // Chapters and challenges are numbered, but their addresses are not.
+    let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+    let (number, name) = split_number(&stem);
+
+    let text = read(file)?;
+    let (title, about) = quoted(&text, "title")
+        .zip(quoted(&text, "about"))
+        .ok_or_else(|| format!("{} needs a title and a description", file.display()))?;
+    let goals = text
+        .lines()
+        .filter_map(|line| quoted(line, "goal"))
+        .collect::<Vec<_>>()
+        .join(" ");
+
+    let page = Page {
+        name: name.to_owned(),
+        url: format!("{}/{name}/", collection.site_folder),
+        title,
+        text: if goals.is_empty() { about } else { goals },
+        fragment: format!("{}{name}", collection.fragment_prefix),
+        ..Page::default()
+    };
+    Ok(ScenarioFile { number, text, page })
+}
+
+fn split_number(stem: &str) -> (Option<u32>, &str) {
+    if let Some((prefix, name)) = stem.split_once('-')
+        && let Ok(number) = prefix.parse()
+    {
+        return (Some(number), name);
+    }
+    (None, stem)
 }
 
 /// Returns the caption on a line, followed by the explanation if it is a question.
 fn caption(line: &str) -> Option<String> {
     let caption = CAPTIONS.iter().find_map(|keyword| quoted(line, keyword))?;
     let text = [caption, quoted(line, "because").unwrap_or_default()].join(" ");
-    // The closing cue makes sense only beside the picture.
+    // A closing cue such as "Watch S1." makes sense only beside the cluster view.
     text.split(" Watch ").next().map(str::to_owned)
 }
 
