@@ -56,10 +56,7 @@ pub use action::{
 pub use client::{Client, PendingOperation};
 pub use digest::Digest;
 pub use event::{AbortReason, Effect, Event, EventKind, LossReason, ReplyKind, RequestRefusal};
-pub use host::{
-    Clock, Disk, DiskState, FollowerProgress, Host, LogView, PendingWrite, SimNode,
-    SnapshotProgress,
-};
+pub use host::{Clock, Disk, DiskState, FollowerProgress, Host, LogView, PendingWrite, SimNode};
 pub use kv::{
     ClientId, Command, CommandKind, CommandResult, Invocation, ReadMode, Request, Response,
     ResponseBody, Store,

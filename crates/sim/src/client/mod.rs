@@ -200,11 +200,6 @@ impl Client {
         self.leader_hint
     }
 
-    /// Returns the time at which the client next sends a request or times out.
-    pub fn wakes_at(&self) -> Option<Time> {
-        self.wakes_at
-    }
-
     /// Returns the number of completed operations.
     pub fn completed(&self) -> u64 {
         self.completed

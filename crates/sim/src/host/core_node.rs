@@ -13,7 +13,7 @@ use raftworks_core::{
 
 use crate::action::AdminRefusal;
 use crate::event::RequestRefusal;
-use crate::host::{FollowerProgress, SnapshotProgress};
+use crate::host::FollowerProgress;
 use crate::kv::Command;
 
 /// A server that runs the core. It dereferences to the `Server`, for reading only.
@@ -61,11 +61,6 @@ impl CoreNode {
             .followers()
             .iter()
             .any(|follower| follower.id() == id && follower.catch_up().done)
-    }
-
-    /// Returns the progress of the snapshot that the node is receiving, if any.
-    pub fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
-        self.server.incoming_snapshot().map(snapshot_progress)
     }
 }
 
@@ -299,14 +294,6 @@ fn follower_progress(progress: &Progress) -> FollowerProgress {
         next_index: progress.next_index(),
         mode: progress.mode(),
         messages_in_flight: progress.messages_in_flight(),
-        snapshot: progress.snapshot().map(snapshot_progress),
-    }
-}
-
-fn snapshot_progress((snapshot, received_bytes): (&Arc<Snapshot>, u64)) -> SnapshotProgress {
-    SnapshotProgress {
-        received_bytes,
-        size_bytes: snapshot.size_bytes,
     }
 }
 

@@ -270,7 +270,6 @@ impl ExternalNode {
                 next_index: next_index.unwrap_or(match_index.next()),
                 mode: Mode::Replicate,
                 messages_in_flight: 0,
-                snapshot: None,
             });
         }
 

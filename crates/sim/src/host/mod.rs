@@ -26,7 +26,7 @@ pub(crate) use disk::RecordWrite;
 pub use disk::{Disk, DiskState, PendingWrite, WriteStep};
 pub(crate) use external_io::{ExternalCluster, HeldStep, PendingRequest, QueuedInput};
 pub use external_node::ExternalNode;
-pub use node::{FollowerProgress, LogView, SimNode, SnapshotProgress};
+pub use node::{FollowerProgress, LogView, SimNode};
 use raftworks_core::{Entry, Index, ReadId, Role, ServerId, Term, Time, WriteId};
 pub use reported_log::ReportedLog;
 

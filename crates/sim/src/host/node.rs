@@ -60,17 +60,6 @@ pub struct FollowerProgress {
     pub mode: Mode,
     /// Number of unacknowledged messages that carry entries.
     pub messages_in_flight: usize,
-    /// The snapshot being sent to the follower, if any.
-    pub snapshot: Option<SnapshotProgress>,
-}
-
-/// Progress of a snapshot that is transferred in chunks.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SnapshotProgress {
-    /// Number of bytes that the follower has received.
-    pub received_bytes: u64,
-    /// Size of the whole snapshot.
-    pub size_bytes: u64,
 }
 
 /// The state that Raft itself defines (Figure 2, §6 and §7).
@@ -335,11 +324,6 @@ impl SimNode {
     /// Returns the time at which this leader's read lease expires.
     pub fn lease_until(&self) -> Option<Time> {
         self.as_core()?.lease_until()
-    }
-
-    /// Returns the progress of the snapshot that this follower is receiving.
-    pub fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
-        self.as_core()?.incoming_snapshot()
     }
 
     /// Returns the number of pending reads, including those forwarded by followers.

@@ -90,12 +90,6 @@ impl Link {
         }
     }
 
-    /// Returns the time at which a bandwidth-limited link finishes transmitting its queued
-    /// messages.
-    pub fn free_at(&self) -> Time {
-        self.free_at
-    }
-
     /// Returns whether a message sent at `now` would be dropped because the link is cut or
     /// flapping.
     pub fn is_cut(&self, now: Time) -> bool {
