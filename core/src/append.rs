@@ -133,26 +133,32 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
 
         // A request whose `previous` entry we lack fails the consistency check, so it overwrites
-        // nothing. If a rule has been disabled, committed entries may be overwritten unless they
-        // are already compacted.
-        if first.index <= self.commit
-            && self.log.contains(previous)
-            && (self.config.raft_guarantees_hold() || first.index <= self.log.base().index)
-        {
-            return Err(ReceiveError::ConflictsWithCommitted { at: first.index });
+        // nothing.
+        if first.index > self.commit || !self.log.contains(previous) {
+            return Ok(());
         }
-        Ok(())
+
+        // If a rule has been disabled, committed entries may be overwritten unless they are already
+        // compacted.
+        if !self.config.raft_guarantees_hold() && first.index > self.log.base().index {
+            return Ok(());
+        }
+        Err(ReceiveError::ConflictsWithCommitted { at: first.index })
     }
 
     /// Rejects a position in the current leader's log that contradicts a committed entry. That can
     /// happen after a forced reconfiguration, and acknowledging it would let the logs diverge.
     pub(crate) fn check_committed_position(&self, position: Position) -> Result<(), ReceiveError> {
+        if position.index > self.commit || !self.config.raft_guarantees_hold() {
+            return Ok(());
+        }
+
         // Terms never decrease along a log, so the base bounds those of the compacted entries.
         let matches = match self.log.term_at(position.index) {
             Some(term) => term == position.term,
             None => position.term <= self.log.base().term,
         };
-        if matches || position.index > self.commit || !self.config.raft_guarantees_hold() {
+        if matches {
             Ok(())
         } else {
             Err(ReceiveError::ConflictsWithCommitted { at: position.index })
@@ -226,7 +232,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Acknowledges the log up to `verified`, as soon as that much of it is durable.
+    /// Acknowledges the log up to `verified`, once that much of it is durable.
     fn acknowledge_append(&mut self, leader: ServerId, verified: Index, round: Round) {
         // The leader will count these entries toward a commit, so they must survive a crash
         // (Figure 2, "persistent state").
@@ -336,6 +342,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.truncate_log(first, last);
         }
 
+        self.extend_log(first, entries);
+    }
+
+    /// Appends `entries`, which start at `first`, directly after the end of the log.
+    #[inline(always)]
+    fn extend_log(&mut self, first: Index, entries: Vec<Entry<C>>) {
         self.durability.log_changed(first);
 
         // A configuration takes effect as soon as it is appended, not when it is committed (§6).
@@ -387,15 +399,14 @@ fn check_sequence<C>(
     let mut last = previous;
     for entry in entries {
         // `Index::next` saturates, so the highest index would appear to follow itself.
-        let is_valid = last.index.0 != u64::MAX
-            && entry.index == last.index.next()
-            && entry.term >= last.term
-            && entry.term <= term
-            && entry.term > Term(0)
-            && entry
-                .configuration()
-                .is_none_or(|configuration| configuration.members().is_some());
-        if !is_valid {
+        let is_next = last.index.0 != u64::MAX && entry.index == last.index.next();
+        // Terms never decrease along a log, and term 0 has no leader to create an entry.
+        let has_valid_term = (last.term..=term).contains(&entry.term) && entry.term > Term(0);
+        let lacks_members = entry
+            .configuration()
+            .is_some_and(|configuration| configuration.members().is_none());
+
+        if !is_next || !has_valid_term || lacks_members {
             return Err(ReceiveError::BadEntries { at: entry.index });
         }
         last = entry.position();

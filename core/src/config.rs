@@ -165,8 +165,8 @@ pub struct Config {
     /// Default: 64 KiB.
     pub snapshot_chunk_bytes: u64,
     /// Maximum number of unacknowledged snapshot chunks per follower. A follower also buffers up to
-    /// this many out-of-order chunks in memory. It queues at most 64 chunks for its disk, so part of
-    /// a larger window may have to be sent again.
+    /// this many out-of-order chunks in memory. It queues at most 64 chunks for its disk, so part
+    /// of a larger window may have to be sent again.
     ///
     /// Default: 16 (1 MiB with the default chunk size).
     pub max_snapshot_parts_in_flight: u32,
@@ -352,7 +352,8 @@ impl Config {
         let million = 1_000_000_u128;
         let drift = million.saturating_add(u128::from(self.max_clock_drift_ppm));
         let scaled = u128::from(self.election_timeout_min_us).saturating_mul(million);
-        // `drift` is at least a million, so the division cannot fail.
+        // `drift` is the rate of the faster clock in parts per million. It is at least a million,
+        // so the division cannot fail.
         scaled.checked_div(drift).unwrap_or(0) as u64
     }
 }

@@ -23,6 +23,9 @@ use alloc::vec::Vec;
 use crate::error::ConfigurationError;
 use crate::types::{Index, ServerId};
 
+/// Largest quorum size that `Members::quorum_value` handles with a stack buffer.
+const SMALL_QUORUM: usize = 8;
+
 /// A set of voters and learners, with its quorum sizes.
 ///
 /// IDs are kept in ascending order. No server is both a voter and a learner.
@@ -150,8 +153,8 @@ impl Members {
             .map(|(_, address)| address)
     }
 
-    /// Returns all addresses in ascending order of ID, including those of servers that have not been
-    /// added yet.
+    /// Returns all addresses in ascending order of ID, including those of servers that have not
+    /// been added yet.
     pub fn addresses(&self) -> impl Iterator<Item = (ServerId, &Arc<str>)> {
         self.addresses.iter().map(|(id, address)| (*id, address))
     }
@@ -171,14 +174,15 @@ impl Members {
         servers.sort_unstable();
         servers.dedup();
         self.locked_out = servers;
-        self.check_locked_out()
+        self.check_locked_out()?;
+        Ok(self)
     }
 
-    fn check_locked_out(self) -> Result<Members, ConfigurationError> {
+    fn check_locked_out(&self) -> Result<(), ConfigurationError> {
         let member = self.locked_out.iter().find(|&&id| self.contains(id));
         match member {
             Some(&server) => Err(ConfigurationError::LockedOut { server }),
-            None => Ok(self),
+            None => Ok(()),
         }
     }
 
@@ -197,7 +201,8 @@ impl Members {
                 self = self.with_address(*id, Arc::clone(address));
             }
         }
-        self.check_locked_out()
+        self.check_locked_out()?;
+        Ok(self)
     }
 
     /// Returns the voters, in ascending order.
@@ -253,21 +258,29 @@ impl Members {
             return value(c).max(a.min(b)).min(a.max(b));
         }
 
-        // Keep the top values in descending order, one for each voter in a quorum.
-        let mut highest = [0_u64; SMALL_QUORUM];
-        if let Some(highest) = highest.get_mut(..self.quorums.commit) {
-            for &id in &self.voters {
-                let mut next = value(id);
-                for slot in &mut *highest {
-                    if next > *slot {
-                        core::mem::swap(&mut next, slot);
-                    }
+        let mut buffer = [0_u64; SMALL_QUORUM];
+        match buffer.get_mut(..self.quorums.commit) {
+            Some(highest) => self.small_quorum_value(value, highest),
+            None => self.large_quorum_value(value),
+        }
+    }
+
+    /// Sorts the top values into `highest` in descending order, and returns the lowest of them.
+    /// `highest` must be zeroed, with one slot for each voter in a quorum.
+    fn small_quorum_value(&self, value: &impl Fn(ServerId) -> u64, highest: &mut [u64]) -> u64 {
+        for &id in &self.voters {
+            let mut next = value(id);
+            for slot in &mut *highest {
+                if next > *slot {
+                    core::mem::swap(&mut next, slot);
                 }
             }
-            return highest.last().copied().unwrap_or(0);
         }
+        highest.last().copied().unwrap_or(0)
+    }
 
-        // Quadratic fallback for large quorums: count the voters that have reached each value.
+    /// Counts the voters that have reached each value, which is quadratic but needs no buffer.
+    fn large_quorum_value(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
         self.voters
             .iter()
             .map(|&id| value(id))
@@ -276,9 +289,6 @@ impl Members {
             .unwrap_or(0)
     }
 }
-
-/// Largest quorum size that `Members::quorum_value` handles with a stack buffer.
-const SMALL_QUORUM: usize = 8;
 
 /// Two quorums that have no server in common.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -482,7 +492,7 @@ impl Configuration {
         }
     }
 
-    /// Returns the size of the smallest election quorum that includes every server for which `has`
+    /// Returns the size of the smallest election quorum that includes every member for which `has`
     /// returns `true`.
     ///
     /// This is the total number of votes that a candidate needs, given the votes that it already

@@ -65,7 +65,6 @@ struct SnapshotChange {
 }
 
 impl SnapshotChange {
-    /// Returns the snapshot's last index, if this server took the snapshot itself.
     fn takes(&self) -> Option<Index> {
         match &*self.write {
             SnapshotWrite::Taken(snapshot) => Some(snapshot.last.index),
@@ -154,7 +153,7 @@ impl Durability {
 
     /// Queues the write of a received chunk or a locally taken snapshot. Returns the barrier for
     /// it, or `None` if the queue is full.
-    fn snapshot_changed(
+    fn queue_snapshot_change(
         &mut self,
         write: SnapshotWrite,
         compact: Option<Index>,
@@ -208,17 +207,7 @@ impl Durability {
             Some(_) => None,
             None => self.snapshots.pop_front(),
         };
-
-        // Log changes may depend on the queued snapshot changes, so write them with the last of
-        // those.
-        let log = if let Some(first) = leftover {
-            let last = first.previous();
-            Some(LogWrite { first, last })
-        } else if self.snapshots.is_empty() {
-            self.unwritten.take().map(|first| LogWrite { first, last })
-        } else {
-            None
-        };
+        let log = self.take_log_write(leftover, last);
 
         // The term and vote never wait, so a term is on disk no later than its first entry.
         let hard_state = self.hard_state_changed.then_some(hard_state);
@@ -247,6 +236,20 @@ impl Durability {
         }
     }
 
+    /// Takes the log change for the write that is being issued.
+    ///
+    /// New entries may depend on the queued snapshot changes, so they wait for the last of those.
+    fn take_log_write(&mut self, leftover: Option<Index>, last: Index) -> Option<LogWrite> {
+        if let Some(first) = leftover {
+            let last = first.previous();
+            Some(LogWrite { first, last })
+        } else if self.snapshots.is_empty() {
+            self.unwritten.take().map(|first| LogWrite { first, last })
+        } else {
+            None
+        }
+    }
+
     /// Returns the position of write `id` in `pending`, or `None` if it is already durable.
     fn pending_position(&self, id: WriteId) -> Result<Option<usize>, WriteError> {
         if id == WriteId(0) || id > self.issued {
@@ -263,9 +266,8 @@ impl Durability {
             && let Some(oldest) = self.pending.pop_front()
         {
             self.mark_durable(oldest);
-        } else if let Some(pending) = self
-            .pending_position(id)?
-            .and_then(|at| self.pending.get_mut(at))
+        } else if let Some(at) = self.pending_position(id)?
+            && let Some(pending) = self.pending.get_mut(at)
         {
             pending.done = true;
         }
@@ -319,11 +321,11 @@ impl Durability {
 
     /// Returns the write after which the snapshot that this server took at `last` is durable.
     pub(crate) fn snapshot_barrier(&self, last: Index) -> WriteId {
-        if self
+        let is_queued = self
             .snapshots
             .iter()
-            .any(|snapshot| snapshot.takes() == Some(last))
-        {
+            .any(|change| change.takes() == Some(last));
+        if is_queued {
             return self.barrier();
         }
 
@@ -406,7 +408,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     ) -> Option<WriteId> {
         // The write that would have carried the unwritten entries, if there are any.
         let log_write = self.durability.unwritten.map(|_| self.durability.barrier());
-        let barrier = self.durability.snapshot_changed(write, compact)?;
+        let barrier = self.durability.queue_snapshot_change(write, compact)?;
 
         for (after, _) in &mut self.outbox {
             if Some(*after) == log_write {
@@ -419,7 +421,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the outbox position of the first message whose barrier is durable.
     pub(crate) fn first_ready_message(&self) -> Option<usize> {
         let durable = self.durability.durable();
-        if self.outbox.front()?.0 <= durable {
+        let (first_barrier, _) = self.outbox.front()?;
+        if *first_barrier <= durable {
             return Some(0);
         }
         self.outbox.iter().position(|(after, _)| *after <= durable)

@@ -49,6 +49,8 @@
 use alloc::vec::Vec;
 
 use crate::ablation::wins_without_majority;
+use crate::config::Config;
+use crate::configuration::Configuration;
 use crate::entry::{Command, Payload};
 use crate::message::{Body, Message};
 use crate::note::{ElectionReason, Note, Observer, TimerReason, VoteRefusal};
@@ -60,6 +62,46 @@ use crate::types::{Index, Position, Round, ServerId, Term};
 
 /// Maximum number of times that exponential backoff doubles a candidate's timeout.
 const MAX_DOUBLINGS: u32 = 6;
+
+/// The standing of a candidate or pre-candidate.
+struct Tally {
+    /// Number of votes granted by voters.
+    votes: u64,
+    /// Total number of votes needed to win.
+    needed: u64,
+    has_won: bool,
+    /// Whether there are at least half as many refusals as voters.
+    half_refused: bool,
+}
+
+impl Tally {
+    fn new(config: &Config, configuration: &Configuration, replies: &[VoteReply]) -> Tally {
+        // A winner needs a quorum (§5.2). In a joint configuration, it needs one in each set of
+        // voters (§6).
+        let has_vote = |id| {
+            replies
+                .iter()
+                .any(|reply| reply.voter == id && reply.granted)
+        };
+        let has_won = configuration.is_quorum(has_vote)
+            || wins_without_majority(config, configuration, replies);
+
+        // A candidate that is not a voter still votes for itself, but that vote does not count
+        // (dissertation 4.2.2).
+        let votes = replies
+            .iter()
+            .filter(|reply| reply.granted && configuration.is_voter(reply.voter))
+            .count();
+        let refusals = replies.iter().filter(|reply| !reply.granted).count();
+
+        Tally {
+            votes: votes as u64,
+            needed: configuration.votes_needed(has_vote) as u64,
+            has_won,
+            half_refused: refusals.saturating_mul(2) >= configuration.voters().len(),
+        }
+    }
+}
 
 /// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
@@ -167,48 +209,39 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         replies.push(VoteReply { voter, granted });
 
-        // A winner needs a quorum (§5.2). In a joint configuration, it needs one in each set of
-        // voters (§6).
         let (_, configuration) = self.configurations.latest();
-        let has_vote = |id| {
-            replies
-                .iter()
-                .any(|reply| reply.voter == id && reply.granted)
-        };
-        let has_won = configuration.is_quorum(has_vote)
-            || wins_without_majority(&self.config, configuration, replies);
-        let refusals = replies.iter().filter(|reply| !reply.granted).count();
-        let half_refused = refusals.saturating_mul(2) >= configuration.voters().len();
+        let tally = Tally::new(&self.config, configuration, replies);
+        let Tally { votes, needed, .. } = tally;
 
-        // A candidate that is being removed votes for itself, but that vote does not count
-        // (dissertation 4.2.2).
-        let votes = replies
-            .iter()
-            .filter(|reply| reply.granted && configuration.is_voter(reply.voter))
-            .count() as u64;
-        let needed = configuration.votes_needed(has_vote) as u64;
-        self.note(if is_pre_vote {
-            Note::PreVoteCounted {
+        if is_pre_vote {
+            self.note(Note::PreVoteCounted {
                 voter,
                 granted,
                 votes,
                 needed,
+            });
+            if tally.has_won {
+                self.start_election(ElectionReason::PreVoteWon);
             }
-        } else {
-            Note::VoteCounted {
-                voter,
-                granted,
-                votes,
-                needed,
-            }
+            return;
+        }
+
+        self.note(Note::VoteCounted {
+            voter,
+            granted,
+            votes,
+            needed,
         });
-
-        if has_won && is_pre_vote {
-            self.start_election(ElectionReason::PreVoteWon);
-        } else if has_won {
+        if tally.has_won {
             self.become_leader();
-        } else if !is_pre_vote && half_refused && !self.refused_by_half {
-            // The election is probably lost. Back off once, however many more refusals arrive.
+        } else if tally.half_refused {
+            self.back_off();
+        }
+    }
+
+    /// Records an election that is probably lost: once, however many more refusals arrive.
+    fn back_off(&mut self) {
+        if !self.refused_by_half {
             self.refused_by_half = true;
             self.backoff_exponent = self.backoff_exponent.saturating_add(1).min(MAX_DOUBLINGS);
         }
@@ -327,8 +360,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         (self.now < until).then_some(VoteRefusal::LeasePromised { until })
     }
 
-    /// Returns a refusal if we have heard from the leader, or as leader from a quorum, within the
-    /// minimum election timeout (dissertation 4.2.3).
+    /// A leader counts as alive for the minimum election timeout after we have heard from it or, if
+    /// we lead, from a quorum (dissertation 4.2.3).
     fn live_leader_refusal(&self, candidate: ServerId) -> Option<VoteRefusal> {
         let (leader, last_contact) = match &self.role {
             // If our own leader is requesting votes, it has already stepped down.
@@ -421,8 +454,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         match refusal {
             None => {
                 self.note(Note::VoteGranted { candidate, term });
-                // Only a granted vote resets the election timer (Figure 2). Otherwise a candidate
-                // that cannot win could keep the other servers from starting an election.
+                // A granted vote resets the election timer (Figure 2). If every refusal did too, a
+                // candidate that cannot win could keep the others from starting an election.
                 self.reset_election_timer(TimerReason::VoteGranted);
             }
             Some(reason) => {

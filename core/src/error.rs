@@ -83,12 +83,7 @@ pub enum ProposeRefusal {
 impl fmt::Display for ProposeRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ProposeRefusal::NotLeader { leader: None } => {
-                f.write_str("this server is not the leader, and the leader is unknown")
-            }
-            ProposeRefusal::NotLeader {
-                leader: Some(leader),
-            } => write!(f, "this server is not the leader; the leader is S{leader}"),
+            ProposeRefusal::NotLeader { leader } => write_not_leader(f, *leader),
             ProposeRefusal::TooLarge { size_bytes } => {
                 write!(f, "a command of {size_bytes} bytes is too large")
             }
@@ -157,12 +152,7 @@ pub enum ChangeRefusal {
 impl fmt::Display for ChangeRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ChangeRefusal::NotLeader { leader: None } => {
-                f.write_str("this server is not the leader, and the leader is unknown")
-            }
-            ChangeRefusal::NotLeader {
-                leader: Some(leader),
-            } => write!(f, "this server is not the leader; the leader is S{leader}"),
+            ChangeRefusal::NotLeader { leader } => write_not_leader(f, *leader),
             ChangeRefusal::NothingCommittedYet { first } => {
                 write!(
                     f,
@@ -220,20 +210,22 @@ pub enum ConfigurationError {
 
 impl fmt::Display for ConfigurationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ConfigurationError::NoVoters => "a configuration needs at least one voter",
-            ConfigurationError::IdIsZero => "server IDs start at 1",
-            ConfigurationError::Twice => "a server is listed twice",
+        match self {
+            ConfigurationError::NoVoters => f.write_str("a configuration needs at least one voter"),
+            ConfigurationError::IdIsZero => f.write_str("server IDs start at 1"),
+            ConfigurationError::Twice => f.write_str("a server is listed twice"),
             ConfigurationError::QuorumSize => {
-                "a quorum size must be between 1 and the number of voters"
+                f.write_str("a quorum size must be between 1 and the number of voters")
             }
             ConfigurationError::LockedOut { server } => {
-                return write!(f, "S{server} was locked out and cannot rejoin");
+                write!(f, "S{server} was locked out and cannot rejoin")
             }
-            ConfigurationError::Disjoint(pair) => return pair.fmt(f),
-        })
+            ConfigurationError::Disjoint(pair) => pair.fmt(f),
+        }
     }
 }
+
+impl core::error::Error for ConfigurationError {}
 
 impl fmt::Display for DisjointQuorums {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -244,16 +236,6 @@ impl fmt::Display for DisjointQuorums {
         f.write_str("} do not overlap")
     }
 }
-
-fn write_ids(f: &mut fmt::Formatter<'_>, ids: &[ServerId]) -> fmt::Result {
-    for (i, id) in ids.iter().enumerate() {
-        let separator = if i == 0 { "" } else { ", " };
-        write!(f, "{separator}{id}")?;
-    }
-    Ok(())
-}
-
-impl core::error::Error for ConfigurationError {}
 
 /// An inconsistency in a server's saved state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -310,3 +292,18 @@ impl fmt::Display for RestoreError {
 }
 
 impl core::error::Error for RestoreError {}
+
+fn write_not_leader(f: &mut fmt::Formatter<'_>, leader: Option<ServerId>) -> fmt::Result {
+    match leader {
+        Some(leader) => write!(f, "this server is not the leader; the leader is S{leader}"),
+        None => f.write_str("this server is not the leader, and the leader is unknown"),
+    }
+}
+
+fn write_ids(f: &mut fmt::Formatter<'_>, ids: &[ServerId]) -> fmt::Result {
+    for (i, id) in ids.iter().enumerate() {
+        let separator = if i == 0 { "" } else { ", " };
+        write!(f, "{separator}{id}")?;
+    }
+    Ok(())
+}

@@ -134,8 +134,8 @@ impl<C> Saved<C> {
         Ok((write, entry))
     }
 
-    /// Completes `members` with the known addresses, and locks out every other server that a stored
-    /// configuration includes or has locked out.
+    /// Completes `members` with their addresses from the latest configuration, and locks out every
+    /// other server that a known configuration includes or has locked out.
     fn lock_out_former_members(
         &self,
         initial_configuration: &Configuration,

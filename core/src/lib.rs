@@ -8,7 +8,8 @@
 //! A [`Server`] performs no I/O, spawns no threads and never reads a clock, so it works with any
 //! runtime. It is also deterministic: the same seed and inputs always produce the same outputs. The
 //! crate is `no_std` (with `alloc`), contains no `unsafe` code and has no required dependencies.
-//! It uses `Arc`, so the target needs pointer-sized atomics, which `thumbv6m` and `riscv32imc` lack.
+//! It uses `Arc`, so the target needs pointer-sized atomics, which `thumbv6m` and `riscv32imc`
+//! lack.
 //!
 //! Throughout these docs, references such as "§5.2" and "Figure 2" point to the [extended Raft
 //! paper][paper], and references such as "dissertation 6.4" point to [Ongaro's

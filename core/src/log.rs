@@ -122,10 +122,11 @@ impl<C> Log<C> {
     /// succeeds.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         // Both ends are known without a lookup. For the base, there is no entry to look up.
-        for known in [self.last, self.base] {
-            if index == known.index {
-                return Some(known.term);
-            }
+        if index == self.last.index {
+            return Some(self.last.term);
+        }
+        if index == self.base.index {
+            return Some(self.base.term);
         }
         self.get(index).map(|entry| entry.term)
     }
@@ -181,10 +182,8 @@ impl<C> Log<C> {
         while low < high {
             // Round up, so that `low = middle` makes progress.
             let middle = high.saturating_sub(high.saturating_sub(low) / 2);
-            if self
-                .term_at(Index(middle))
-                .is_some_and(|found| found <= term)
-            {
+            let middle_term = self.term_at(Index(middle));
+            if middle_term.is_some_and(|found| found <= term) {
                 low = middle;
             } else {
                 high = middle.saturating_sub(1);
@@ -280,7 +279,8 @@ impl<C: Clone> Log<C> {
             if entry.index != log.last.index.next() {
                 return Err(RestoreError::Gap { at: entry.index });
             }
-            if (entry.term < log.last.term && raft_guarantees_hold) || entry.term == Term(0) {
+            let decreases = raft_guarantees_hold && entry.term < log.last.term;
+            if decreases || entry.term == Term(0) {
                 return Err(RestoreError::TermDecreases { at: entry.index });
             }
             log.push(entry);
@@ -310,6 +310,7 @@ impl<C: Clone> Log<C> {
         let dropped = chunks.saturating_mul(CHUNK_ENTRIES);
         self.origin = self.origin.plus(dropped as u64);
 
+        // An empty log needs no tail either, and its next entry starts a new chunk.
         if to == self.last.index {
             self.tail.clear();
             self.origin = to;
@@ -413,7 +414,6 @@ mod tests {
         Log::restore(None, entries.collect(), true).expect("a valid log")
     }
 
-    /// Returns `length` terms that start at 1 and rise every ten entries.
     fn rising_terms(length: u64) -> Vec<u64> {
         (0..length).map(|i| 1 + i / 10).collect()
     }

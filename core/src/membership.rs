@@ -63,13 +63,19 @@ impl LogConfigurations {
     /// Returns the configuration in effect at `index`.
     pub(crate) fn at(&self, index: Index) -> &Arc<Configuration> {
         let before = self.entries.iter().rev().find(|(at, _)| *at <= index);
-        &before.unwrap_or(&self.base).1
+        let (_, configuration) = before.unwrap_or(&self.base);
+        configuration
     }
 
     /// Iterates over the active configurations: the last committed one and all later ones.
     pub(crate) fn active(&self, commit: Index) -> impl Iterator<Item = &Arc<Configuration>> {
         let later = self.entries.iter().filter(move |(at, _)| *at > commit);
         core::iter::once(self.at(commit)).chain(later.map(|(_, configuration)| configuration))
+    }
+
+    fn is_active_voter(&self, commit: Index, id: ServerId) -> bool {
+        self.active(commit)
+            .any(|configuration| configuration.is_voter(id))
     }
 
     /// Returns whether any known configuration includes the server.
@@ -82,7 +88,7 @@ impl LogConfigurations {
     /// Returns the members of all active configurations in ascending order, excluding `me` and
     /// locked-out servers.
     pub(crate) fn others(&self, commit: Index, me: ServerId) -> Vec<ServerId> {
-        let latest = &self.latest().1;
+        let (_, latest) = self.latest();
         let mut others = Vec::new();
         for configuration in self.active(commit) {
             configuration.add_all_to(&mut others);
@@ -183,13 +189,7 @@ pub(crate) fn apply_change(
         leave,
     } = change
     {
-        let next = next
-            .inherit_from(members)
-            .map_err(ChangeRefusal::Configuration)?;
-        if next == *members {
-            return Err(ChangeRefusal::NoEffect);
-        }
-        return Ok(Configuration::joint(members.clone(), next, leave));
+        return enter_joint(members, next, leave);
     }
 
     let next = apply_simple_change(members, &change)?;
@@ -203,6 +203,17 @@ pub(crate) fn apply_change(
         None => Ok(Configuration::from(next)),
         Some(pair) => Err(ChangeRefusal::Disjoint(pair)),
     }
+}
+
+/// Computes the joint configuration that replaces `old` with `new` (§6).
+fn enter_joint(old: &Members, new: Members, leave: Leave) -> Result<Configuration, ChangeRefusal> {
+    let new = new
+        .inherit_from(old)
+        .map_err(ChangeRefusal::Configuration)?;
+    if new == *old {
+        return Err(ChangeRefusal::NoEffect);
+    }
+    Ok(Configuration::joint(old.clone(), new, leave))
 }
 
 /// Computes the members after a change that does not use joint consensus (dissertation 4.1).
@@ -352,14 +363,13 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Recomputes whether this server may campaign and, on a leader, the set of followers.
     pub(crate) fn configuration_changed(&mut self) {
         let me = self.config.id;
-        let votes = |configuration: &Arc<Configuration>| configuration.is_voter(me);
 
         // A server that is being removed still campaigns, because it may be the only one that can
         // win until the change is committed (dissertation 4.2.2).
         let has_vote = if self.config.rule_enabled(Rule::RemovedCampaigns) {
-            self.counted_as_voter || self.configurations.active(self.commit).any(votes)
+            self.counted_as_voter || self.configurations.is_active_voter(self.commit, me)
         } else {
-            votes(&self.configurations.latest().1)
+            self.configuration().is_voter(me)
         };
         self.may_campaign = has_vote && self.config.campaigns;
         self.was_member |= self.configurations.ever_contained(me);
@@ -367,7 +377,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.reconcile_followers();
     }
 
-    /// Makes a leader's followers match the members of the active configurations.
     fn reconcile_followers(&mut self) {
         let RoleState::Leader(leader) = &mut self.role else {
             return;
@@ -388,11 +397,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Both lists are sorted by ID, so a mismatch means that the follower is new.
         let last = self.log.last().index;
         for (slot, id) in others.into_iter().enumerate() {
-            if leader
-                .followers
-                .get(slot)
-                .is_none_or(|follower| follower.id() != id)
-            {
+            let id_in_slot = leader.followers.get(slot).map(Progress::id);
+            if id_in_slot != Some(id) {
                 let follower = Progress::new(id, last, leader.round_after_removal, self.now);
                 leader.followers.insert(slot, follower);
             }
@@ -414,17 +420,22 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(VoteRefusal::LogBehind { candidate, .. }) = refusal else {
             return;
         };
+        if self.may_campaign || self.counted_as_voter {
+            return;
+        }
 
+        // A joining server has no members yet, so it could not win an election.
         let configuration = self.configuration();
         let is_non_voter =
             configuration.members().is_some() && !configuration.is_voter(self.config.id);
-        let diverges = !self.log.contains(candidate);
-        if is_non_voter && diverges && !self.may_campaign && !self.counted_as_voter {
-            self.counted_as_voter = true;
-            self.configuration_changed();
-            if self.may_campaign {
-                self.reset_election_timer(TimerReason::CountedAsVoter);
-            }
+        if !is_non_voter || self.log.contains(candidate) {
+            return;
+        }
+
+        self.counted_as_voter = true;
+        self.configuration_changed();
+        if self.may_campaign {
+            self.reset_election_timer(TimerReason::CountedAsVoter);
         }
     }
 
@@ -440,11 +451,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
         // A voter whose removal is not yet committed has another reason to campaign.
         let me = self.config.id;
-        !self.configuration().contains(me)
-            && !self
-                .configurations
-                .active(self.commit)
-                .any(|configuration| configuration.is_voter(me))
+        !self.configuration().contains(me) && !self.configurations.is_active_voter(self.commit, me)
     }
 
     /// Reverses [`Self::consider_campaigning`].
@@ -467,21 +474,23 @@ impl<C: Command, O: Observer> Server<C, O> {
     #[inline(always)]
     pub(crate) fn check_configuration_committed(&mut self) {
         let (index, latest) = self.configurations.latest();
-        // Settled means that the commit has been announced and no step of the change remains.
-        let is_settled = *index <= self.committed_configuration_index
-            && !latest.is_joint()
-            && !self.should_step_down(latest);
-
         if *index > self.commit {
             // A follower can learn of several changes at once. If an earlier one is now committed,
             // the configuration in which this server could lead may no longer be active.
             if !self.is_leader() {
                 self.configuration_changed();
             }
-        } else if !is_settled {
-            let (index, latest) = (*index, Arc::clone(latest));
-            self.on_configuration_committed(index, &latest);
+            return;
         }
+
+        let is_announced = *index <= self.committed_configuration_index;
+        let is_finished = !latest.is_joint() && !self.should_step_down(latest);
+        if is_announced && is_finished {
+            return;
+        }
+
+        let (index, latest) = (*index, Arc::clone(latest));
+        self.on_configuration_committed(index, &latest);
     }
 
     /// Announces that `latest` is committed, and takes the leader's next step in the change.
@@ -503,6 +512,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
+        // Leaving is a change too, so two of the conditions in `check_change_allowed` apply.
         let may_change = leader.transfer.is_none() && self.commit >= leader.first_index;
         if latest.is_joint() && latest.leave() == Leave::Automatic && may_change {
             // The old members can no longer decide alone, so the new ones can take over (§6).

@@ -85,7 +85,8 @@ pub enum Output<C> {
 ///
 /// A write need not be atomic. The server can recover from any prefix of that sequence, but a crash
 /// must never leave a later part on disk without the earlier ones. Unless a deletion is atomic,
-/// truncate or drop the log from its last entry backward, and compact it from its first entry forward.
+/// truncate or drop the log from its last entry backward, and compact it from its first entry
+/// forward.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Write {

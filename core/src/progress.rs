@@ -109,7 +109,6 @@ pub struct Progress {
     /// Determines which of `probe`, `in_flight` and `snapshot` is in use. The others are empty, and
     /// in `Regressed` mode all three are.
     mode: Mode,
-    /// The outstanding request in `Probe` mode, if any.
     probe: Option<Probe>,
     /// The heartbeat that is due, if any.
     heartbeat: Option<Heartbeat>,
@@ -131,7 +130,6 @@ pub struct Progress {
     /// First round since the pipeline was last reset. Rejections from earlier rounds refer to
     /// abandoned requests.
     reset_round: Round,
-    /// The transfer in `Snapshot` mode.
     snapshot: Option<OutgoingSnapshot>,
     catch_up: CatchUp,
 }
@@ -256,23 +254,17 @@ impl Progress {
     pub fn snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
         self.snapshot
             .as_ref()
-            .map(|sent| (&sent.snapshot, sent.received))
+            .map(|outgoing| (&outgoing.snapshot, outgoing.received))
     }
 
     /// Returns the follower's catch-up progress since it was added.
     pub fn catch_up(&self) -> CatchUp {
         self.catch_up
     }
+}
 
-    /// Records a reply to a request from `round` and returns whether the acknowledged round
-    /// advanced.
-    pub(crate) fn on_reply(&mut self, now: Time, round: Round) -> bool {
-        self.last_heard = now;
-        let advanced = round > self.acked_round;
-        self.acked_round = self.acked_round.max(round);
-        advanced
-    }
-
+/// Sending requests.
+impl Progress {
     /// Allows one message to be sent regardless of flow control. If all in-flight requests were
     /// lost, the reply to this one reveals it.
     pub(crate) fn schedule_heartbeat(&mut self, heartbeat: Heartbeat) {
@@ -283,8 +275,8 @@ impl Progress {
     }
 
     /// Returns whether a message should be sent now, given the leader's last index.
-    pub(crate) fn wants_message(&self, last: Index, window: InFlightLimits) -> bool {
-        self.heartbeat.is_some() || self.can_send_data(last, window)
+    pub(crate) fn wants_message(&self, last: Index, limits: InFlightLimits) -> bool {
+        self.heartbeat.is_some() || self.can_send_data(last, limits)
     }
 
     pub(crate) fn pending_heartbeat(&self) -> Option<Heartbeat> {
@@ -292,18 +284,18 @@ impl Progress {
     }
 
     /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
-    pub(crate) fn can_send_data(&self, last: Index, window: InFlightLimits) -> bool {
+    pub(crate) fn can_send_data(&self, last: Index, limits: InFlightLimits) -> bool {
         match self.mode {
             Mode::Probe => self.probe.is_none() && !self.queued && self.next_index <= last,
             Mode::Replicate => {
                 self.next_index <= last
-                    && self.in_flight.len() < window.messages as usize
-                    && self.bytes_in_flight < window.bytes
+                    && self.in_flight.len() < limits.messages as usize
+                    && self.bytes_in_flight < limits.bytes
             }
             Mode::Snapshot => self
                 .snapshot
                 .as_ref()
-                .is_some_and(|sent| sent.can_send(window.snapshot)),
+                .is_some_and(|outgoing| outgoing.can_send(limits.snapshot)),
             Mode::Regressed => false,
         }
     }
@@ -335,13 +327,17 @@ impl Progress {
         self.in_flight.push_back(InFlight { end, bytes });
         self.bytes_in_flight = self.bytes_in_flight.saturating_add(bytes);
     }
+}
 
-    /// Selects a snapshot chunk and records it as sent, or returns `None` if there is no transfer.
-    /// The chunk also serves as the heartbeat, if one is due.
-    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> Option<ChunkToSend> {
-        self.heartbeat = None;
-        let sent = self.snapshot.as_mut()?;
-        Some(sent.next_chunk(window, round))
+/// Handling replies.
+impl Progress {
+    /// Records a reply to a request from `round` and returns whether the acknowledged round
+    /// advanced.
+    pub(crate) fn on_reply(&mut self, now: Time, round: Round) -> bool {
+        self.last_heard = now;
+        let advanced = round > self.acked_round;
+        self.acked_round = self.acked_round.max(round);
+        advanced
     }
 
     /// Handles an acknowledgment up to `index` and returns whether the match index advanced.
@@ -358,18 +354,29 @@ impl Progress {
             self.match_round = self.match_round.max(current);
         }
 
-        // A stale reply or a reply to a bare heartbeat does not end the probe or the snapshot
-        // transfer.
-        let unresolved = match self.mode {
-            Mode::Probe => self.queued || index < self.next_index.previous(),
-            Mode::Snapshot => !self.snapshot_is_superfluous(),
-            Mode::Replicate | Mode::Regressed => false,
-        };
-        if unresolved {
+        if self.may_pipeline_after(index) {
+            self.continue_pipeline();
+        } else {
             self.next_index = self.next_index.max(self.match_index.next());
-            return advanced;
         }
+        advanced
+    }
 
+    #[inline]
+    fn may_pipeline_after(&self, index: Index) -> bool {
+        match self.mode {
+            // A lower index, as in a stale reply, does not confirm the guess. A queued follower
+            // answers bare heartbeats, which say nothing about its log.
+            Mode::Probe => !self.queued && index >= self.next_index.previous(),
+            Mode::Snapshot => self.snapshot_is_superfluous(),
+            Mode::Replicate => true,
+            Mode::Regressed => false,
+        }
+    }
+
+    /// Enters or stays in [`Mode::Replicate`], and frees the room of acknowledged requests.
+    #[inline]
+    fn continue_pipeline(&mut self) {
         // The probe's own reply may still be waiting for the follower's disk.
         if let Some(probe) = self.probe.take() {
             self.extend_pipeline(probe.end, probe.bytes);
@@ -381,7 +388,6 @@ impl Progress {
         self.queued_since = None;
         self.snapshot = None;
         debug_assert!(self.next_index > self.match_index, "next is beyond match");
-        advanced
     }
 
     #[inline]
@@ -485,24 +491,45 @@ impl Progress {
         self.reset(Mode::Probe);
     }
 
+    /// Switches to `mode`, abandoning everything that is in flight.
+    fn reset(&mut self, mode: Mode) {
+        self.mode = mode;
+        self.probe = None;
+        self.queued = false;
+        self.queued_since = None;
+        self.snapshot = None;
+        self.in_flight.clear();
+        self.bytes_in_flight = 0;
+    }
+}
+
+/// Snapshot transfers (§7).
+impl Progress {
     pub(crate) fn send_snapshot(&mut self, snapshot: Arc<Snapshot>) {
         self.next_index = snapshot.last.index.next();
         self.reset(Mode::Snapshot);
         self.snapshot = Some(OutgoingSnapshot::new(snapshot, self.last_heard));
     }
 
+    /// Selects a chunk and records it as sent. It also serves as the heartbeat, if one is due.
+    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> Option<ChunkToSend> {
+        self.heartbeat = None;
+        let outgoing = self.snapshot.as_mut()?;
+        Some(outgoing.next_chunk(window, round))
+    }
+
     /// Switches the transfer to `newest` if the follower has answered no chunk of an older
     /// snapshot, and returns whether it did.
     pub(crate) fn switch_snapshot(&mut self, newest: &Arc<Snapshot>) -> bool {
-        let Some(sent) = &mut self.snapshot else {
+        let Some(outgoing) = &mut self.snapshot else {
             return false;
         };
-        if sent.is_answered || sent.snapshot.last == newest.last {
+        if outgoing.is_answered || outgoing.snapshot.last == newest.last {
             return false;
         }
 
-        *sent = OutgoingSnapshot::new(Arc::clone(newest), sent.last_heard);
-        sent.paused = true;
+        *outgoing = OutgoingSnapshot::new(Arc::clone(newest), outgoing.last_heard);
+        outgoing.paused = true;
         self.next_index = newest.last.index.next();
         true
     }
@@ -528,7 +555,7 @@ impl Progress {
     pub(crate) fn last_active(&self) -> Time {
         self.snapshot
             .as_ref()
-            .map_or(self.last_heard, |sent| sent.last_heard)
+            .map_or(self.last_heard, |outgoing| outgoing.last_heard)
     }
 
     /// Handles an acknowledgment of `received` bytes of the snapshot that ends at `last`, and
@@ -543,29 +570,21 @@ impl Progress {
         round: Round,
         current: Round,
     ) -> bool {
-        let Some(sent) = &mut self.snapshot else {
+        let Some(outgoing) = &mut self.snapshot else {
             return false;
         };
 
         // A reply about another snapshot shows only that the follower is answering chunks.
-        sent.last_heard = now;
-        if sent.snapshot.last.index != last {
+        outgoing.last_heard = now;
+        if outgoing.snapshot.last.index != last {
             return false;
         }
-        sent.on_ack(received, round, current)
+        outgoing.on_ack(received, round, current)
     }
+}
 
-    /// Switches to `mode`, abandoning everything that is in flight.
-    fn reset(&mut self, mode: Mode) {
-        self.mode = mode;
-        self.probe = None;
-        self.queued = false;
-        self.queued_since = None;
-        self.snapshot = None;
-        self.in_flight.clear();
-        self.bytes_in_flight = 0;
-    }
-
+/// Catching up (dissertation 4.2.1).
+impl Progress {
     /// Returns whether the follower has caught up, and has neither been silent nor missed its
     /// latest target for `timeout_us`.
     pub(crate) fn is_caught_up(&self, now: Time, timeout_us: u64) -> bool {

@@ -62,6 +62,17 @@ pub(crate) struct PendingRead {
     pub(crate) stage: ReadStage,
 }
 
+impl PendingRead {
+    fn ready_at(&self, applied: Index) -> Option<(ReadId, Index)> {
+        match (self.stage, self.origin) {
+            (ReadStage::Applying { index }, ReadOrigin::Caller(read)) if index <= applied => {
+                Some((read, index))
+            }
+            _ => None,
+        }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ReadOrigin {
     /// The local application called [`Server::read`].
@@ -115,24 +126,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             return Err(ReadRefusal::TooManyReads);
         }
 
-        let stage = match (&self.role, kind) {
-            (RoleState::Leader(_), ReadKind::Lease) => self.start_lease_read()?,
-            (RoleState::Leader(_), ReadKind::Index)
-                if !self.config.rule_enabled(Rule::ConfirmReads) =>
-            {
-                ReadStage::Applying {
-                    index: self.read_index(),
-                }
-            }
-            (RoleState::Leader(_), ReadKind::Index) => self.start_confirmation(),
-            (_, ReadKind::Index) if self.leader().is_some() => ReadStage::Forwarded,
-            // No leader is known, or this is a lease read, which a follower cannot forward.
-            _ => {
-                let leader = self.leader();
-                return Err(ReadRefusal::NotLeader { leader });
-            }
-        };
-
+        let stage = self.start_read(kind)?;
         self.last_read = ReadId(self.last_read.0.saturating_add(1));
         let read = self.last_read;
         if let (ReadStage::Forwarded, Some(leader)) = (stage, self.leader()) {
@@ -140,6 +134,26 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.add_read(ReadOrigin::Caller(read), stage);
         Ok(read)
+    }
+
+    fn start_read(&mut self, kind: ReadKind) -> Result<ReadStage, ReadRefusal> {
+        if !self.is_leader() {
+            // Only the leader holds a lease, so a lease read is not forwarded.
+            return match (kind, self.leader()) {
+                (ReadKind::Index, Some(_)) => Ok(ReadStage::Forwarded),
+                (_, leader) => Err(ReadRefusal::NotLeader { leader }),
+            };
+        }
+
+        match kind {
+            ReadKind::Lease => self.start_lease_read(),
+            ReadKind::Index if self.config.rule_enabled(Rule::ConfirmReads) => {
+                Ok(self.start_confirmation())
+            }
+            ReadKind::Index => Ok(ReadStage::Applying {
+                index: self.read_index(),
+            }),
+        }
     }
 
     /// Returns the first stage of a lease read, which needs no confirmation while the lease is
@@ -226,8 +240,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         ReadStage::Confirming { round, index }
     }
 
-    /// Handles a follower's request for a read index. The reply waits until a quorum has confirmed
-    /// our leadership (dissertation 6.4).
+    /// Handles a follower's request for a read index. A successful reply waits until a quorum has
+    /// confirmed our leadership (dissertation 6.4).
     pub(crate) fn on_read_index(&mut self, from: ServerId, read: ReadId) {
         let full = self.reads.len() as u64 >= self.config.max_pending_reads;
         if !self.is_leader() || full || self.read_replies_fill_outbox() {
@@ -312,18 +326,11 @@ impl<C: Command, O: Observer> Server<C, O> {
             return None;
         }
 
-        let applied = self.applied;
-        let ready = |pending: &PendingRead| match (pending.stage, pending.origin) {
-            (ReadStage::Applying { index }, ReadOrigin::Caller(read)) if index <= applied => {
-                Some((read, index))
-            }
-            _ => None,
-        };
         let position = self
             .reads
             .iter()
-            .position(|pending| ready(pending).is_some())?;
-        let (read, index) = self.reads.remove(position).as_ref().and_then(ready)?;
+            .position(|pending| pending.ready_at(self.applied).is_some())?;
+        let (read, index) = self.reads.remove(position)?.ready_at(self.applied)?;
         Some(Output::Read { read, index })
     }
 

@@ -9,7 +9,7 @@
 //! 1. [`Server::propose`] appends the command to the leader's log.
 //! 2. The leader sends the entry to each follower in AppendEntries. It writes to its own disk in
 //!    parallel (dissertation 10.2.1).
-//! 3. Each acknowledgment raises that follower's *match index*. A rejection makes the leader retry
+//! 3. Acknowledgments raise each follower's *match index*. A rejection makes the leader retry
 //!    from an earlier entry.
 //! 4. Once a quorum has persisted the entry, the leader advances its *commit index*. The followers
 //!    learn the new commit index from later requests.
@@ -38,9 +38,9 @@
 //!
 //! # Batching and heartbeats
 //!
-//! Proposals and replies only update state and flag that replication is due. Requests are built
-//! when the application polls, so entries that were proposed together are sent in one batch
-//! (dissertation 10.2.2). [`Progress`] decides how much each follower may be sent.
+//! Proposals and replies normally just update state and flag that replication is due. Requests are
+//! then built when the application polls, so entries that were proposed together are sent in one
+//! batch (dissertation 10.2.2). [`Progress`] decides how much each follower may be sent.
 //!
 //! Even an idle leader sends AppendEntries regularly, as a heartbeat that prevents elections
 //! (§5.2). With CheckQuorum, it steps down if no quorum replies (dissertation 6.2).
@@ -53,7 +53,7 @@ use crate::error::{ProposeError, ProposeRefusal};
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
 use crate::progress::{Heartbeat, InFlightLimits, Mode, Progress, RejectionEffect};
-use crate::role::RoleState;
+use crate::role::{Leader, RoleState};
 use crate::rule::Rule;
 use crate::server::Server;
 use crate::snapshot_transfer::SnapshotQueue;
@@ -62,7 +62,7 @@ use crate::types::{Index, Position, Round, ServerId, Time};
 /// Parameters for sending to one follower during a replication pass.
 #[derive(Clone, Copy)]
 struct SendContext {
-    window: InFlightLimits,
+    limits: InFlightLimits,
     round: Round,
     /// Number of snapshot slots that are in use or reserved for another follower.
     snapshot_slots_taken: u32,
@@ -122,6 +122,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Only the leader creates entries (§5.3). The refusal redirects the client to it (§8).
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
+            // If the rule is disabled, a follower that knows a leader appends the command itself.
             if leader.is_some() && !self.config.rule_enabled(Rule::LeaderAppends) {
                 return None;
             }
@@ -142,7 +143,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else if uncommitted >= config.max_uncommitted_entries {
             Some(ProposeRefusal::TooManyUncommitted)
         } else if bytes > 0 && bytes.saturating_add(size_bytes) > config.max_uncommitted_bytes {
-            // The first uncommitted command is exempt, or a large one could never be proposed.
+            // The limit is waived at zero bytes, or a large command could never be proposed.
             Some(ProposeRefusal::TooManyUncommittedBytes)
         } else if self.log.len() >= config.max_log_entries {
             Some(ProposeRefusal::LogFull)
@@ -220,7 +221,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Sends each follower as much as flow control allows.
     pub(crate) fn replicate(&mut self) {
         self.replication_due = false;
-        let window = InFlightLimits::of(&self.config);
+        let limits = InFlightLimits::of(&self.config);
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {
             return;
@@ -234,7 +235,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let mut queue = self.snapshot_queue(&followers);
         for follower in &mut followers {
             let context = SendContext {
-                window,
+                limits,
                 round,
                 snapshot_slots_taken: queue.slots_taken(follower.id()),
             };
@@ -242,7 +243,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
             // Terminates because each message clears the pending heartbeat or uses up part of the
             // window.
-            while follower.wants_message(last, window) {
+            while follower.wants_message(last, limits) {
                 sent = true;
                 self.send_to(follower, context);
             }
@@ -287,7 +288,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// forbids them.
     fn send_append(&mut self, follower: &mut Progress, previous: Position, context: SendContext) {
         let last = self.log.last().index;
-        let (entries, bytes) = if follower.can_send_data(last, context.window) {
+        let (entries, bytes) = if follower.can_send_data(last, context.limits) {
             self.entries_from(follower.next_index())
         } else {
             (Vec::new(), 0)
@@ -425,8 +426,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         let is_transferring = leader.transfer.is_some();
 
         // The acknowledgment may have made room for more requests.
-        let window = InFlightLimits::of(&self.config);
-        self.replication_due |= follower.wants_message(last, window);
+        let limits = InFlightLimits::of(&self.config);
+        self.replication_due |= follower.wants_message(last, limits);
 
         if caught_up && !self.configuration().is_voter(from) {
             self.note(Note::CaughtUp {
@@ -461,15 +462,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         hint: Position,
         round: Round,
     ) {
-        // Find the last index at which the logs could match. The follower's terms up to the hint
-        // are at most `hint.term`, which rules out our entries with a higher term. If we have
-        // compacted the hinted index, we have no terms to compare.
-        let agreement = if hint.index < self.log.base().index {
-            hint.index
-        } else {
-            self.log.last_at_most(hint.index, hint.term).index
-        };
-
+        let agreement = self.last_possible_match(hint);
         let current = self.round();
         let moves_back = self.config.rule_enabled(Rule::NextMovesBack);
         let ignores_stale = self.config.rule_enabled(Rule::IgnoreOldRefusals);
@@ -520,91 +513,15 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Advances the commit index to the highest entry that a quorum has persisted, provided that
-    /// the entry is from the current term (§5.3, §5.4.2).
-    pub(crate) fn advance_commit(&mut self) {
-        let RoleState::Leader(leader) = &self.role else {
-            return;
-        };
-
-        // The leader writes in parallel with its followers, so it too counts only for the entries
-        // that it has persisted (dissertation 10.2.1).
-        let own = if self.config.rule_enabled(Rule::CountOwnWrites) {
-            self.durability.stable()
-        } else {
-            self.log.last().index
-        };
-        let me = self.config.id;
-        let (_, configuration) = self.configurations.latest();
-        // If the rule is disabled, one server fewer counts as a quorum.
-        let ablated = (!self.config.rule_enabled(Rule::CommitMajority))
-            .then(|| configuration.with_smaller_commit_quorum());
-        let configuration = ablated.as_ref().unwrap_or(configuration);
-
-        // Fast path: usually too few servers are past the commit index to form a quorum.
-        let servers_ahead = leader
-            .followers
-            .iter()
-            .filter(|follower| follower.match_index() > self.commit)
-            .count()
-            .saturating_add(usize::from(own > self.commit));
-        if servers_ahead < configuration.min_commit_quorum() {
-            return;
+    fn last_possible_match(&self, hint: Position) -> Index {
+        // We have compacted the hinted index, so we have no terms to compare.
+        if hint.index < self.log.base().index {
+            return hint.index;
         }
 
-        let quorum_index = configuration.quorum_index(|id| {
-            if id == me {
-                return own;
-            }
-            leader
-                .follower(id)
-                .map_or(Index::ZERO, Progress::match_index)
-        });
-        // A match index can exceed the log only if a rule is disabled.
-        let index = quorum_index.min(self.log.last().index);
-        if index <= self.commit {
-            return;
-        }
-
-        // A later leader could still overwrite an entry from an earlier term, even though a quorum
-        // has it (§5.4.2, Figure 8).
-        if index < leader.first_index && self.config.rule_enabled(Rule::CommitOwnTerm) {
-            return self.note_commit_withheld(index);
-        }
-
-        self.commit_up_to(index);
-    }
-
-    /// Commits the entries up to `index`, which then stop counting toward `max_uncommitted_bytes`.
-    fn commit_up_to(&mut self, index: Index) {
-        if let RoleState::Leader(leader) = &mut self.role {
-            // If the whole log is committed, there is no need to sum the entries' sizes.
-            let bytes = if index == self.log.last().index {
-                leader.uncommitted_bytes
-            } else {
-                self.log.command_bytes(self.commit.next(), index)
-            };
-            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
-        }
-
-        self.commit = index;
-        let reason = CommitReason::Majority;
-        self.note(Note::CommitAdvanced { index, reason });
-        self.check_configuration_committed();
-    }
-
-    /// Reports that a quorum has the entry at `index` but its term is too old to commit it, unless
-    /// that has just been reported.
-    fn note_commit_withheld(&mut self, index: Index) {
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
-        let reported = core::mem::replace(&mut leader.withheld_index, index);
-        if index > reported {
-            // `index` is uncommitted and not past the end of the log, so it has a term.
-            let term = self.log.term_at(index).unwrap_or_default();
-            self.note(Note::CommitWithheld { index, term });
-        }
+        // The follower's terms up to the hint are at most `hint.term`, which rules out our entries
+        // with a higher term.
+        self.log.last_at_most(hint.index, hint.term).index
     }
 
     /// Lets a follower that lost acknowledged entries count toward commits again.
@@ -632,5 +549,97 @@ impl<C: Command, O: Observer> Server<C, O> {
         follower.readmit(last, round);
         self.replication_due = true;
         true
+    }
+}
+
+/// Committing entries.
+impl<C: Command, O: Observer> Server<C, O> {
+    /// Advances the commit index to the highest entry that a quorum has persisted, provided that
+    /// the entry is from the current term (§5.3, §5.4.2).
+    pub(crate) fn advance_commit(&mut self) {
+        let RoleState::Leader(leader) = &self.role else {
+            return;
+        };
+        let Some(index) = self.uncommitted_quorum_index(leader) else {
+            return;
+        };
+
+        // A later leader could still overwrite an entry from an earlier term, even though a quorum
+        // has it (§5.4.2, Figure 8).
+        if index < leader.first_index && self.config.rule_enabled(Rule::CommitOwnTerm) {
+            return self.note_commit_withheld(index);
+        }
+
+        self.commit_up_to(index);
+    }
+
+    #[inline]
+    fn uncommitted_quorum_index(&self, leader: &Leader) -> Option<Index> {
+        // The leader writes in parallel with its followers, so it too counts only for the entries
+        // that it has persisted (dissertation 10.2.1).
+        let own = if self.config.rule_enabled(Rule::CountOwnWrites) {
+            self.durability.stable()
+        } else {
+            self.log.last().index
+        };
+        let me = self.config.id;
+        let (_, configuration) = self.configurations.latest();
+        // If the rule is disabled, one server fewer counts as a quorum.
+        let ablated = (!self.config.rule_enabled(Rule::CommitMajority))
+            .then(|| configuration.with_smaller_commit_quorum());
+        let configuration = ablated.as_ref().unwrap_or(configuration);
+
+        // Fast path: usually too few servers are past the commit index to form a quorum.
+        let servers_ahead = leader
+            .followers
+            .iter()
+            .filter(|follower| follower.match_index() > self.commit)
+            .count()
+            .saturating_add(usize::from(own > self.commit));
+        if servers_ahead < configuration.min_commit_quorum() {
+            return None;
+        }
+
+        let quorum_index = configuration.quorum_index(|id| {
+            if id == me {
+                return own;
+            }
+            leader
+                .follower(id)
+                .map_or(Index::ZERO, Progress::match_index)
+        });
+        // A match index can exceed the log only if a rule is disabled.
+        let index = quorum_index.min(self.log.last().index);
+        (index > self.commit).then_some(index)
+    }
+
+    /// Commits the entries up to `index`, which then stop counting toward `max_uncommitted_bytes`.
+    fn commit_up_to(&mut self, index: Index) {
+        if let RoleState::Leader(leader) = &mut self.role {
+            // If the whole log is committed, there is no need to sum the entries' sizes.
+            let bytes = if index == self.log.last().index {
+                leader.uncommitted_bytes
+            } else {
+                self.log.command_bytes(self.commit.next(), index)
+            };
+            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
+        }
+
+        self.commit = index;
+        let reason = CommitReason::Majority;
+        self.note(Note::CommitAdvanced { index, reason });
+        self.check_configuration_committed();
+    }
+
+    fn note_commit_withheld(&mut self, index: Index) {
+        let RoleState::Leader(leader) = &mut self.role else {
+            return;
+        };
+        let reported = core::mem::replace(&mut leader.withheld_index, index);
+        if index > reported {
+            // `index` is uncommitted and not past the end of the log, so it has a term.
+            let term = self.log.term_at(index).unwrap_or_default();
+            self.note(Note::CommitWithheld { index, term });
+        }
     }
 }

@@ -52,7 +52,8 @@ pub(crate) struct VoteReply {
 /// Volatile state on a leader, which starts afresh after each election (Figure 2).
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
-    /// The other members of the active configurations, learners included, sorted by ID.
+    /// The other members of the active configurations, including learners but not locked-out
+    /// servers, sorted by ID.
     pub(crate) followers: Vec<Progress>,
     /// Index of the first entry in this term. Committing it also commits all earlier entries.
     pub(crate) first_index: Index,

@@ -29,8 +29,8 @@ use crate::types::{Round, Time};
 const MAX_ROUND_STARTS: usize = 64;
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Returns the latest time since which a commit quorum, counting this leader, has been heard
-    /// from, or zero if this server is not the leader.
+    /// Returns the latest time since which a commit quorum, counting this leader if it votes, has
+    /// been heard from, or zero if this server is not the leader.
     pub(crate) fn last_quorum_contact(&self) -> Time {
         let RoleState::Leader(leader) = &self.role else {
             return Time(0);

@@ -163,14 +163,8 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         config.check().map_err(NewServerError::Config)?;
 
         let snapshot = saved.snapshot;
-        let first_on_disk = saved.entries.first().map(|entry| entry.index);
-        let last_on_disk = saved.entries.last().map(Entry::position);
-        let mut log = Log::restore(
-            snapshot.as_deref(),
-            saved.entries,
-            config.raft_guarantees_hold(),
-        )
-        .map_err(NewServerError::Restore)?;
+        let (mut log, durability) = recover_log(snapshot.as_deref(), saved.entries, &config)
+            .map_err(NewServerError::Restore)?;
         let last = log.last();
 
         let mut hard_state = saved.hard_state;
@@ -204,22 +198,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             last.index
         };
 
-        // If the snapshot has replaced the recovered entries, they must also go from the disk.
-        let mut durability = Durability::new(last.index);
-        if let (Some(first), Some(end)) = (first_on_disk, last_on_disk)
-            && end != last
-        {
-            durability.discard_stale_entries(first);
-        }
-
-        // Restore the snapshot first if the state machine is behind it.
-        let restoring = match &snapshot {
-            Some(snapshot) if applied < covered => Some(PendingRestore {
-                snapshot: Arc::clone(snapshot),
-                after: WriteId(0),
-            }),
-            _ => None,
-        };
+        // The transfer of a snapshot is worth resuming only if it is newer than the current one.
         let partial = saved
             .partial
             .filter(|(partial, _)| partial.last.index > covered);
@@ -248,7 +227,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             unwritten_vote: None,
             rng: SplitMix64::new(seed),
             replication_due: false,
-            restoring,
+            restoring: initial_restore(snapshot.as_ref(), applied),
             snapshot,
             partial: partial.as_ref().map(|(snapshot, _)| Arc::clone(snapshot)),
             incoming: partial.map(|(snapshot, received)| IncomingSnapshot::new(snapshot, received)),
@@ -267,6 +246,37 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         server.reset_election_timer(TimerReason::Started);
         Ok(server)
     }
+}
+
+/// Rebuilds the log from the saved snapshot and entries, along with the record of what is on disk.
+fn recover_log<C: Command>(
+    snapshot: Option<&Snapshot>,
+    entries: Vec<Entry<C>>,
+    config: &Config,
+) -> Result<(Log<C>, Durability), RestoreError> {
+    let first_on_disk = entries.first().map(|entry| entry.index);
+    let last_on_disk = entries.last().map(Entry::position);
+    let log = Log::restore(snapshot, entries, config.raft_guarantees_hold())?;
+    let last = log.last();
+
+    // If the snapshot has replaced the recovered entries, they must also go from the disk.
+    let mut durability = Durability::new(last.index);
+    if let (Some(first), Some(end)) = (first_on_disk, last_on_disk)
+        && end != last
+    {
+        durability.discard_stale_entries(first);
+    }
+    Ok((log, durability))
+}
+
+fn initial_restore(snapshot: Option<&Arc<Snapshot>>, applied: Index) -> Option<PendingRestore> {
+    let snapshot = snapshot?;
+    let covered = snapshot.last.index;
+    (applied < covered).then(|| PendingRestore {
+        snapshot: Arc::clone(snapshot),
+        // The snapshot was loaded from the disk, so there is no write to wait for.
+        after: WriteId(0),
+    })
 }
 
 fn check_against_log(term: Term, applied: Index, last: Position) -> Result<(), RestoreError> {
@@ -439,18 +449,23 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn can_campaign_now(&self) -> bool {
-        // A candidate votes for itself, which would break our promise to a leader with a lease. We
-        // may have made that promise before restarting or seeing a higher term, but not in term 0,
-        // which has no leader.
-        let timeout_us = self.config.election_timeout_min_us;
+        // A candidate votes for itself, which would break our promise to a leader with a lease.
+        let promised = self.lease_may_depend_on_us();
+        self.may_campaign && !self.is_leader() && !promised
+    }
+
+    fn lease_may_depend_on_us(&self) -> bool {
+        // Term 0 has no leader.
+        if !self.config.lease_reads || self.hard_state.term == Term(0) {
+            return false;
+        }
+
+        // Even if we know no leader now, we may have promised one before restarting or seeing a
+        // higher term.
         let remembers =
             self.leader().is_some() || self.config.rule_enabled(Rule::LeaseOutlivesRestart);
-        let promised = self.config.lease_reads
-            && remembers
-            && self.hard_state.term > Term(0)
-            && self.now < self.last_leader_contact.after_us(timeout_us);
-
-        self.may_campaign && !self.is_leader() && !promised
+        let timeout_us = self.config.election_timeout_min_us;
+        remembers && self.now < self.last_leader_contact.after_us(timeout_us)
     }
 
     /// Returns the next action for the application to perform, or `None` if there is none.

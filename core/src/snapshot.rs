@@ -57,6 +57,19 @@ pub struct Snapshot {
     pub size_bytes: u64,
 }
 
+impl Snapshot {
+    /// Returns whether a correct leader of `term` could have this snapshot.
+    fn is_possible_in(&self, term: Term) -> bool {
+        // Entries start at index 1, and the log must be able to continue after the snapshot.
+        let index_is_valid = self.last.index > Index::ZERO && self.last.index.0 < u64::MAX;
+        // Entries start in term 1, and a leader has none from a later term than its own.
+        let term_is_valid = self.last.term > Term(0) && self.last.term <= term;
+        // `snapshot_taken` refuses to record a snapshot whose members are unknown.
+        let has_members = self.configuration.members().is_some();
+        index_is_valid && term_is_valid && has_members
+    }
+}
+
 /// The snapshot change in a [`Write`](crate::Write).
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -148,15 +161,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// entries are removed from the log, except for the last
     /// [`trailing_entries`](crate::Config::trailing_entries).
     ///
-    /// Keep the data of the snapshots in [`Server::snapshots_in_use`], and of any that you are still
-    /// creating. The previous snapshot stays in use until the write with [`SnapshotWrite::Taken`] is
-    /// durable, because a crash before then restarts from it.
+    /// Keep the data of the snapshots in [`Server::snapshots_in_use`], and of any that you are
+    /// still creating. The previous snapshot stays in use until the write with
+    /// [`SnapshotWrite::Taken`] is durable, because a crash before then restarts from it.
     ///
     /// # Errors
     ///
     /// Returns a [`SnapshotError`] if `index` has not been applied, is already covered by a
-    /// snapshot or has no known configuration, if the snapshot is too large for followers to accept,
-    /// or if too many snapshot writes are queued.
+    /// snapshot or has no known configuration, if the snapshot is too large for followers to
+    /// accept, or if too many snapshot writes are queued.
     pub fn snapshot_taken(
         &mut self,
         index: Index,
@@ -302,8 +315,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
 
-        // Until the snapshot is recorded on disk, a crash could make this server take another at the
-        // same index. Its bytes may differ, but the follower would resume the transfer.
+        // Until the snapshot is recorded on disk, a crash could make this server take another at
+        // the same index. Its bytes may differ, but the follower would resume the transfer.
         let after = self.durability.snapshot_barrier(chunk.snapshot.last.index);
         if is_heartbeat && after > self.durability.durable() {
             // The chunk will be held back, but the follower's election timer keeps running.
@@ -323,7 +336,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send_after(after, follower.id(), body);
     }
 
-    /// Starts a transfer of the current snapshot if a slot is free, and returns whether it did.
     fn try_start_snapshot(&mut self, follower: &mut Progress, slots_taken: u32) -> bool {
         let Some(snapshot) = self.snapshot.clone() else {
             debug_assert!(
@@ -422,12 +434,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let fits = offset
             .checked_add(bytes)
             .is_some_and(|end| end <= snapshot.size_bytes && done == (end == snapshot.size_bytes));
-        let possible = snapshot.last.index > Index::ZERO
-            && snapshot.last.term > Term(0)
-            && snapshot.last.term <= term
-            && snapshot.last.index.0 < u64::MAX
-            && snapshot.configuration.members().is_some();
-        if !fits || !possible {
+        if !fits || !snapshot.is_possible_in(term) {
             return Err(ReceiveError::BadSnapshot { offset });
         }
 
@@ -447,12 +454,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         chunk: ReceivedChunk,
         round: Round,
     ) {
-        let ReceivedChunk {
-            snapshot,
-            offset,
-            data,
-            done,
-        } = chunk;
+        let snapshot = &chunk.snapshot;
 
         // Refuse a request from an earlier term (§5.1). Its round belongs to that term, so the
         // reply must not echo it.
@@ -483,31 +485,46 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         }
 
+        let last = snapshot.last;
+        let mut incoming = self.take_incoming_with(chunk, term);
+        let outcome = self.write_chunks(&mut incoming, leader);
+        let received = incoming.received;
+        match outcome {
+            WriteOutcome::Installed => {
+                self.reply_to_chunk(leader, last, received, true, round);
+            }
+            WriteOutcome::NeedsChunk => {
+                self.incoming = Some(incoming);
+                self.reply_to_chunk(leader, last, received, false, round);
+            }
+            WriteOutcome::DiskBusy => self.incoming = Some(incoming),
+        }
+    }
+
+    /// Takes the transfer that `chunk` belongs to out of `self.incoming`, or starts one in place of
+    /// any other, and offers it the chunk.
+    fn take_incoming_with(&mut self, chunk: ReceivedChunk, term: Term) -> IncomingSnapshot {
+        let ReceivedChunk {
+            snapshot,
+            offset,
+            data,
+            done,
+        } = chunk;
+
         // Resume only the very same snapshot. One that another server took at the same index may
         // have different bytes.
         let mut incoming = self
             .incoming
             .take()
             .filter(|incoming| incoming.snapshot == snapshot)
-            .unwrap_or_else(|| IncomingSnapshot::new(Arc::clone(&snapshot), 0));
+            .unwrap_or_else(|| IncomingSnapshot::new(snapshot, 0));
         incoming.term = term;
+
         // An empty chunk matters only at the end, where it can complete the snapshot.
         if done || !data.is_empty() {
             incoming.add(offset, data, self.config.max_snapshot_parts_in_flight);
         }
-
-        let outcome = self.write_chunks(&mut incoming, leader);
-        let received = incoming.received;
-        match outcome {
-            WriteOutcome::Installed => {
-                self.reply_to_chunk(leader, snapshot.last, received, true, round);
-            }
-            WriteOutcome::NeedsChunk => {
-                self.incoming = Some(incoming);
-                self.reply_to_chunk(leader, snapshot.last, received, false, round);
-            }
-            WriteOutcome::DiskBusy => self.incoming = Some(incoming),
-        }
+        incoming
     }
 
     /// Queues writes for the contiguous buffered chunks, and installs the snapshot after its last.
@@ -539,7 +556,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.supersede(old, &snapshot);
             incoming.received = end;
             if done {
-                self.install(&snapshot, install, leader);
+                self.install_snapshot(&snapshot, install, leader);
                 return WriteOutcome::Installed;
             }
         }
@@ -582,7 +599,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Makes a completely received snapshot the current one (Figure 13, steps 5 to 8). The write
     /// of its last chunk must be the last one queued.
-    fn install(&mut self, snapshot: &Arc<Snapshot>, install: Install, leader: ServerId) {
+    fn install_snapshot(&mut self, snapshot: &Arc<Snapshot>, install: Install, leader: ServerId) {
         let last = snapshot.last;
         self.durability
             .install(last.index, install == Install::KeepLog);

@@ -7,7 +7,8 @@
 //! The leader keeps a window of chunks in flight, and repeats a chunk only on evidence that it was
 //! lost: the follower answers a request from a later round, and still lacks it. A timeout is no
 //! evidence, because the chunk may be queued on a slow link, where a copy would only add to the
-//! queue. So that there always is a later request, each heartbeat is an empty chunk.
+//! queue. So that there always is a later request, a periodic heartbeat with no data to carry is an
+//! empty chunk.
 //!
 //! The follower buffers chunks that arrive out of order, so losing one chunk costs only one
 //! retransmission. If the next chunk turns out to be lost too, the leader resends the whole window,

@@ -5,8 +5,8 @@
 //! each kind of write, then the combinations that a real server issues, and compares the recovered
 //! state after each. It compares the log as a restarted server would restore it.
 //!
-//! The check simulates no crash during a write, so it cannot detect a missing `fsync`. Snapshot data
-//! is not checked, because only the state machine can interpret it.
+//! The check simulates no crash during a write, so it cannot detect a missing `fsync`. Snapshot
+//! data is not checked, because only the state machine can interpret it.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -25,6 +25,13 @@ use crate::output::{HardState, LogWrite, Output, Saved, Write};
 use crate::server::Server;
 use crate::snapshot::{Install, Snapshot, SnapshotWrite};
 use crate::types::{Index, Position, Round, ServerId, Term, Time, WriteId};
+
+/// The server whose writes are checked, and the imaginary leader that it follows.
+const FOLLOWER: ServerId = ServerId(2);
+const LEADER: ServerId = ServerId(1);
+
+/// Number of payload kinds, and so of consecutive sample entries that cover them all.
+const ENTRY_KINDS: u64 = 3;
 
 /// The interface through which [`check`] tests a storage implementation.
 pub trait Storage<C> {
@@ -170,24 +177,17 @@ fn compare<C: Clone + PartialEq + Debug, E>(
         return differs("snapshot", &expected.snapshot, &found.snapshot);
     }
 
-    let covered = expected
-        .snapshot
-        .as_ref()
-        .map(|snapshot| snapshot.last.index);
-    // A partial snapshot may be shorter than expected, because the leader resends the rest. An
-    // obsolete one may also be left over.
-    let is_harmless = |(snapshot, received): &(Arc<Snapshot>, u64)| {
-        let written = expected.partial.as_ref();
-        covered.is_some_and(|covered| snapshot.last.index <= covered)
-            || written.is_some_and(|(other, bytes)| other == snapshot && received <= bytes)
-    };
-    if !found.partial.as_ref().is_none_or(is_harmless) {
+    if !has_harmless_partial(expected, found) {
         return differs("unfinished snapshot", &expected.partial, &found.partial);
     }
 
     // A restarted server treats the entries up to `applied` as committed. In these writes, nothing
     // beyond the snapshot is known to be committed, so the storage must not claim more.
-    if found.applied > covered.unwrap_or_default() {
+    let covered = expected
+        .snapshot
+        .as_ref()
+        .map_or(Index::ZERO, |snapshot| snapshot.last.index);
+    if found.applied > covered {
         return differs("applied index", &expected.applied, &found.applied);
     }
 
@@ -195,6 +195,25 @@ fn compare<C: Clone + PartialEq + Debug, E>(
         return differs("log", &expected.entries, &found.entries);
     }
     Ok(())
+}
+
+fn has_harmless_partial<C>(expected: &Saved<C>, found: &Saved<C>) -> bool {
+    let Some((partial, received)) = &found.partial else {
+        return true;
+    };
+
+    // A restart ignores a partial snapshot that the current one covers.
+    if let Some(current) = &expected.snapshot
+        && partial.last.index <= current.last.index
+    {
+        return true;
+    }
+
+    // It may be shorter than what was written, because the leader resends the rest.
+    expected
+        .partial
+        .as_ref()
+        .is_some_and(|(written, bytes)| written == partial && received <= bytes)
 }
 
 /// Returns whether a server would restart with the same log from both states, except that `found`
@@ -268,15 +287,15 @@ fn add_server_writes(writes: &mut Writes) -> Option<()> {
     for (write, entries) in &*writes {
         saved.apply(write, entries.iter().cloned());
     }
-    let config = Config::new(ServerId(2));
+    let config = Config::new(FOLLOWER);
     let server = Server::new(config, Configuration::joining(), saved, 0, Time(0)).ok()?;
     let mut follower = Follower { server };
 
-    for (term_increase, new_entries) in [(0, 0), (0, 3), (1, 0), (1, 3)] {
+    for (term_increase, new_entries) in [(0, 0), (0, ENTRY_KINDS), (1, 0), (1, ENTRY_KINDS)] {
         for input in [Nothing, Take, Abandoned, Matching, BeyondLog] {
             // Start with a newly committed entry, followed by uncommitted ones.
             let term = follower.server.term();
-            follower.append(term, 3, follower.server.commit_index().next())?;
+            follower.append(term, ENTRY_KINDS, follower.server.commit_index().next())?;
             follower.flush(writes)?;
 
             let term = Term(term.0.saturating_add(term_increase));
@@ -377,7 +396,7 @@ struct Follower {
 impl Follower {
     fn receive(&mut self, term: Term, body: Body<Vec<u8>>) -> Option<()> {
         let message = Message {
-            from: ServerId(1),
+            from: LEADER,
             to: self.server.id(),
             term,
             body,
@@ -391,7 +410,7 @@ impl Follower {
             .server
             .log()
             .last_at_most(self.server.commit_index(), term);
-        let entries = (1..=count).map(|offset| entry(term.0, previous.index.plus(offset).0));
+        let entries = (1..=count).map(|offset| sample_entry(term.0, previous.index.plus(offset).0));
         let body = Body::AppendEntries {
             previous,
             entries: entries.collect(),
@@ -414,7 +433,7 @@ impl Follower {
         // The chunk has one byte, so it completes only a snapshot of that size.
         let term = self.server.term();
         let body = Body::InstallSnapshot {
-            snapshot: snapshot(term.0, last.0, size_bytes),
+            snapshot: sample_snapshot(term.0, last.0, size_bytes),
             offset: 0,
             data: b"h".to_vec(),
             done: size_bytes == 1,
@@ -438,12 +457,12 @@ impl Follower {
 }
 
 /// Returns an entry whose kind rotates with its index, so that three in a row cover every kind.
-fn entry(term: u64, index: u64) -> Entry<Vec<u8>> {
+fn sample_entry(term: u64, index: u64) -> Entry<Vec<u8>> {
     Entry {
         index: Index(index),
         term: Term(term),
-        payload: match index % 3 {
-            0 => Payload::Configuration(configuration()),
+        payload: match index % ENTRY_KINDS {
+            0 => Payload::Configuration(sample_configuration()),
             1 => Payload::Noop,
             _ => Payload::Command(Vec::new()),
         },
@@ -453,9 +472,9 @@ fn entry(term: u64, index: u64) -> Entry<Vec<u8>> {
 /// Returns a handwritten sequence with each kind of write.
 fn simple_writes() -> Writes {
     // The arguments are the term and index of the snapshot's last entry, and its size in bytes.
-    let own = snapshot(1, 2, 0);
-    let conflicting = snapshot(3, 6, 5);
-    let matching = snapshot(3, 8, 2);
+    let own = sample_snapshot(1, 2, 0);
+    let conflicting = sample_snapshot(3, 6, 5);
+    let matching = sample_snapshot(3, 8, 2);
 
     let write = WriteBuilder::default;
     let writes = [
@@ -505,7 +524,7 @@ impl WriteBuilder {
         self.entries = terms
             .iter()
             .zip(first..)
-            .map(|(&term, index)| entry(term, index))
+            .map(|(&term, index)| sample_entry(term, index))
             .collect();
 
         let first = Index(first);
@@ -554,7 +573,7 @@ impl WriteBuilder {
 }
 
 /// Returns a joint configuration with learners, addresses and custom quorums.
-fn configuration() -> Arc<Configuration> {
+fn sample_configuration() -> Arc<Configuration> {
     let members = |voters: &[u64], learner| {
         let voters = voters.iter().copied().map(ServerId).collect();
         let quorums = Quorums {
@@ -567,22 +586,22 @@ fn configuration() -> Arc<Configuration> {
             .with_quorums(quorums)
     };
 
-    let both = members(&[1, 2, 3, 4], 5).and_then(|outgoing| {
-        let members = members(&[1, 2, 3, 5], 4)?;
-        Ok(Configuration::joint(outgoing, members, Leave::OnRequest))
+    let joint = members(&[1, 2, 3, 4], 5).and_then(|outgoing| {
+        let incoming = members(&[1, 2, 3, 5], 4)?;
+        Ok(Configuration::joint(outgoing, incoming, Leave::OnRequest))
     });
     // These members are valid. The fallback only stands in for `unwrap`, which this crate denies.
-    Arc::new(both.unwrap_or(Configuration::joining()))
+    Arc::new(joint.unwrap_or(Configuration::joining()))
 }
 
-fn snapshot(term: u64, index: u64, size_bytes: u64) -> Arc<Snapshot> {
+fn sample_snapshot(term: u64, index: u64, size_bytes: u64) -> Arc<Snapshot> {
     Arc::new(Snapshot {
         last: Position {
             term: Term(term),
             index: Index(index),
         },
-        configuration: configuration(),
-        taken_by: ServerId(1),
+        configuration: sample_configuration(),
+        taken_by: LEADER,
         size_bytes,
     })
 }

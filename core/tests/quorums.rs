@@ -64,7 +64,6 @@ enum QuorumKind {
     Commit,
 }
 
-/// Returns whether `set` is a quorum, by counting its voters on each side of the configuration.
 fn is_quorum_by_counting(configuration: &Configuration, set: ServerMask, kind: QuorumKind) -> bool {
     let groups = [configuration.members(), configuration.outgoing()];
     groups.into_iter().flatten().all(|members| {

@@ -51,7 +51,6 @@ pub(crate) fn check(before: &StateSample, server: &TestServer) -> Result<(), Str
     check_election_state(before, &now, server)
 }
 
-/// Checks the term and the commit, applied and stable indexes.
 fn check_indexes(
     before: &StateSample,
     now: &StateSample,

@@ -135,7 +135,6 @@ impl Net {
         self.now = end;
     }
 
-    /// Returns the time at which the next timer of a running server fires, or `u64::MAX`.
     fn next_timer(&self) -> u64 {
         self.nodes
             .iter()
@@ -388,7 +387,6 @@ impl Net {
         self.drive(id as usize - 1);
     }
 
-    /// Crashes all servers, then restarts them.
     pub(crate) fn restart_all(&mut self) {
         for id in self.ids() {
             self.crash(id);

@@ -3,7 +3,6 @@
 use crate::lab::net::{Net, NetworkMode};
 use crate::lab::{command, for_each_variant};
 
-/// Restarts the crashed servers and reconnects all.
 fn heal(net: &mut Net) {
     for id in net.ids() {
         if !net.node(id).up {
@@ -180,7 +179,6 @@ fn unreliable_agree_3c() {
     });
 }
 
-/// May disconnect a server, may bring one back, and may crash one.
 fn inject_random_faults(net: &mut Net) {
     if net.random_below(1_000) < 200 {
         let id = net.random_below(5) + 1;

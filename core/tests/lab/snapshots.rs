@@ -11,8 +11,7 @@ enum Fault {
     Crash,
 }
 
-/// Runs 30 rounds of writes with snapshots enabled. In each round, one server suffers `fault` and
-/// returns after the others have compacted their logs.
+/// In each round, one server suffers `fault` while the others commit, so it may need a snapshot.
 fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, fault: Fault) {
     net.network = network;
     net.snapshot_every = Some(10);

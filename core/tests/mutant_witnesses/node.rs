@@ -25,7 +25,6 @@ pub(super) struct Node {
 }
 
 impl Node {
-    /// Starts a server with an empty disk. Its ID is also its seed.
     pub(super) fn new(config: Config, initial: Configuration, now: Time) -> Node {
         let seed = config.id.0;
         let server = Server::new(config, initial.clone(), Saved::default(), seed, now);
@@ -43,7 +42,6 @@ impl Node {
         }
     }
 
-    /// Persists a write and reports it to the server.
     pub(super) fn complete(&mut self, now: Time, write: Write, entries: Vec<Entry<Bytes>>) {
         self.last_write = write.id;
         self.persist(write, entries);

@@ -236,7 +236,6 @@ fn change(
 type ScheduleResult = Result<(CheckedCluster, Vec<String>), (String, Vec<String>)>;
 
 impl Schedule {
-    /// Derives a server's settings from the bits of `options`.
     fn configure(&self, config: &mut Config) {
         let has = |bit: u8| self.options >> bit & 1 == 1;
         config.pre_vote = has(0);

@@ -164,7 +164,6 @@ fn step() -> impl Strategy<Value = FuzzStep> {
     ]
 }
 
-/// Resolves a term and an index against the `last` position of the server's log.
 fn position(last: Position, term: RelativeValue, index: RelativeValue) -> Position {
     Position {
         term: Term(term.resolve(last.term.0)),

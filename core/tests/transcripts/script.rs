@@ -530,7 +530,6 @@ fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     }
 }
 
-/// Parses a membership change.
 fn change(line: &CommandLine<'_>) -> Change {
     match line.verb {
         "add-voter" => Change::AddVoter(line.id(1)),

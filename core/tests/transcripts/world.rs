@@ -138,7 +138,6 @@ impl TranscriptCluster {
         }
     }
 
-    /// Records a message from server `id`, and puts it in flight unless it cannot arrive.
     fn send(&mut self, id: u64, message: TestMessage) {
         let to = message.to;
         let what = format::body(&message.body);

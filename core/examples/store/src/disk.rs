@@ -161,7 +161,6 @@ impl Disk {
     }
 }
 
-/// Recovers the state from the journal in `folder`. Without a journal, the server is new.
 fn replay_journal(folder: &Path) -> io::Result<Saved<StoreCommand>> {
     let journal = match fs::read(folder.join("journal")) {
         Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),

@@ -106,7 +106,7 @@ impl Store {
     }
 
     fn process_inputs(&mut self, inputs: &Receiver<IncomingRequest>) -> io::Result<()> {
-        // An idle non-voter has no deadline, so it blocks until input arrives.
+        // A server without a deadline, such as an idle learner, blocks until input arrives.
         let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
         let timeout = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
         match inputs.recv_timeout(timeout) {
@@ -174,8 +174,6 @@ impl Store {
             })
     }
 
-    /// Registers `client` for a response when the proposed entry is applied, or responds now if the
-    /// proposal was refused.
     fn respond_when_applied(&mut self, proposal: Proposal, client: Sender<StoreResponse>) {
         match proposal {
             Ok(position) => drop(self.writes.insert(position, client)),
