@@ -105,8 +105,8 @@ impl Checks {
         self.safety.acknowledged.has_unapplied()
     }
 
-    /// Returns whether the loss of an acknowledged command is excused, because a disk has lost
-    /// durable data.
+    /// Returns whether an external node has acknowledged a command, but its loss would be excused,
+    /// as it is after a disk has lost durable data.
     pub fn waives_acknowledged_commands(&self) -> bool {
         self.safety.waives_acknowledged_commands()
     }

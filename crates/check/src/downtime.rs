@@ -4,9 +4,9 @@
 //! writes](Host::accepts_writes) and [reaches a quorum](QuorumAnalysis::can_commit). A leader that
 //! starts its term without a no-op entry has nothing to commit, and needs only the other two.
 //!
-//! This is checked on the state after each event, and never on how long anything takes. So a working
-//! leader does not mean that writes complete: slow disks, lossy or flapping links and full logs show
-//! only in how long the requests in the [history](crate::history) wait.
+//! This is checked on the state after each event, and never on how long anything takes. So a
+//! working leader does not mean that writes complete: slow disks, lossy or flapping links and full
+//! logs show only in how long the requests in the [history](crate::history) wait.
 //!
 //! ```
 //! use std::sync::Arc;

@@ -32,7 +32,6 @@ const PROFILE: SwarmProfile = SwarmProfile {
     membership: true,
 };
 
-/// Properties that the naive checker does not evaluate.
 const NOT_COMPARED: [Property; 5] = [
     Property::ExactlyOnce,
     Property::RealTimeOrder,

@@ -175,7 +175,6 @@ fn register_op(record: &OperationRecord, values: &mut ValueInterner) -> Option<R
         Some(CommandResult::Value { value } | CommandResult::Mismatch { current: value }) => {
             values.intern(value.as_ref())
         }
-        // A write or an operation without a response has observed no value.
         _ => UNSET,
     };
 

@@ -233,7 +233,6 @@ impl History {
         number
     }
 
-    /// Does nothing if the operation has been evicted.
     pub(crate) fn record_attempt(&mut self, number: u64, server: ServerId) {
         if let Some(record) = self.records.get_mut(number) {
             record.contacted.push(server);
@@ -263,7 +262,6 @@ impl History {
         }
     }
 
-    /// Sets the final status of an operation, unless it has been evicted.
     pub(crate) fn set_status(&mut self, number: u64, status: OperationStatus) {
         if let Some(record) = self.records.get_mut(number) {
             record.status = status;

@@ -23,6 +23,8 @@
 //! assert!(matches!(verdict, SearchVerdict::NotLinearizable { .. }));
 //! ```
 
+mod event_list;
+mod linearized;
 mod search;
 mod value_counts;
 mod visited;

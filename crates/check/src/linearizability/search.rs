@@ -9,6 +9,8 @@
 //! the cause of a failure. So if no linearization exists, a second, bounded pass without pruning
 //! finds the longest partial one.
 
+use super::event_list::{EventId, EventList};
+use super::linearized::LinearizedSet;
 use super::value_counts::ValueCounts;
 use super::visited::VisitedStates;
 use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict, UNSET};
@@ -18,43 +20,10 @@ const DIAGNOSTIC_STEP_FACTOR: u64 = 4;
 /// Lower bound on that limit.
 const MIN_DIAGNOSTIC_STEPS: u64 = 20_000;
 
-/// Sentinel for the end of the list, and for the response of an operation that has none. It is out
-/// of range, so `entries.get` returns `None` for it.
-const NONE: u32 = u32::MAX;
-
-/// An invocation or a response. Events sort by time, and at equal times, responses come first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct CallEvent {
-    time: u64,
-    is_invocation: bool,
-    operation: usize,
-}
-
-/// An invocation or response event in the list of operations that are not linearized yet.
-#[derive(Clone, Copy, Debug)]
-struct ListNode {
-    operation: u32,
-    /// Index of the matching response. `NONE` if there is none, or if this event is itself a
-    /// response.
-    response: u32,
-    is_response: bool,
-    previous: u32,
-    next: u32,
-}
-
-/// The bit that records whether an operation is linearized.
-#[derive(Clone, Copy, Debug)]
-struct OperationBit {
-    /// Whether the operation has a response, which decides the bit set that it belongs to.
-    is_completed: bool,
-    index: u32,
-}
-
 /// Stack frame for a linearized operation.
 #[derive(Clone, Copy, Debug)]
 struct StackFrame {
-    /// Index of the operation's invocation in the list.
-    entry: u32,
+    invocation: EventId,
     /// Value of the register before the operation.
     value: RegisterValue,
     /// Whether backtracking need not try alternatives. Linearizing a read-only operation now is as
@@ -66,32 +35,26 @@ struct StackFrame {
 #[derive(Clone, Debug)]
 pub struct LinearizabilitySearch {
     ops: Vec<RegisterOp>,
-    /// Linked list of events. Element 0 is the head sentinel.
-    entries: Vec<ListNode>,
-    /// The bit of each element of `ops`.
-    bits: Vec<OperationBit>,
-    /// The linearized operations that have a response.
-    completed_bits: Vec<u64>,
-    /// The linearized operations that have no response.
-    pending_bits: Vec<u64>,
+    events: EventList,
+    linearized: LinearizedSet,
     /// Number of completed operations that are not linearized yet.
     remaining: usize,
-    /// Index in `entries` of the event to try next.
-    cursor: u32,
+    /// The event to try next, or `None` at the end of the list.
+    cursor: Option<EventId>,
     /// The register's value after the operations on `stack`.
     value: RegisterValue,
-    /// The linearized operations, in order. `push` and `undo` keep `entries`, the bit sets,
+    /// The linearized operations, in order. `push` and `undo` keep `events`, `linearized`,
     /// `remaining`, `value` and `values` consistent with it.
     stack: Vec<StackFrame>,
     visited: VisitedStates,
     values: ValueCounts,
     /// The longest partial linearization that has reached a dead end.
-    longest: Vec<u32>,
+    longest: Vec<usize>,
     /// Number of leading operations that `longest` is known to share with the stack.
     shared: usize,
     /// Operation that blocked the longest partial linearization, and the register's value at that
     /// point.
-    stuck: Option<(u32, RegisterValue)>,
+    stuck: Option<(usize, RegisterValue)>,
     steps_done: u64,
     /// Step limit for the diagnostic pass. Set once the history is known not to be linearizable.
     diagnostic_limit: Option<u64>,
@@ -102,17 +65,14 @@ pub struct LinearizabilitySearch {
 impl LinearizabilitySearch {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
     pub fn new(calls: &[RegisterCall]) -> Self {
-        let entries = link(&sorted_events(calls), calls.len());
+        let events = EventList::new(calls);
         let completed_count = calls.iter().filter(|call| call.returned.is_some()).count();
-        let pending_count = calls.len() - completed_count;
 
         let mut search = LinearizabilitySearch {
             ops: calls.iter().map(|call| call.op).collect(),
-            bits: assign_bits(calls, &entries),
-            cursor: entries[0].next,
-            entries,
-            completed_bits: vec![0; completed_count.div_ceil(64)],
-            pending_bits: vec![0; pending_count.div_ceil(64)],
+            linearized: LinearizedSet::new(calls, events.invocation_order()),
+            cursor: events.first(),
+            events,
             remaining: completed_count,
             value: UNSET,
             stack: Vec::new(),
@@ -126,9 +86,7 @@ impl LinearizabilitySearch {
             finished: completed_count == 0,
         };
 
-        search
-            .visited
-            .insert(&search.completed_bits, &search.pending_bits, UNSET);
+        search.visit(UNSET);
         search
     }
 
@@ -161,40 +119,36 @@ impl LinearizabilitySearch {
 
     /// Returns the verdict so far.
     pub fn verdict(&self) -> SearchVerdict {
-        let to_indexes = |order: &[u32]| order.iter().map(|&index| index as usize).collect();
         if self.remaining == 0 {
-            let order: Vec<u32> = self.order().collect();
             return SearchVerdict::Linearizable {
-                order: to_indexes(&order),
+                order: self.current_order(),
             };
         }
 
-        match self.stuck {
-            Some((stuck, value)) if self.diagnostic_limit.is_some() => {
-                SearchVerdict::NotLinearizable {
-                    order: to_indexes(&self.longest),
-                    stuck: stuck as usize,
-                    value,
-                }
-            }
-            _ => {
-                let current: Vec<u32> = self.order().collect();
-                let is_longer = current.len() > self.longest.len();
-                SearchVerdict::Unknown {
-                    order: to_indexes(if is_longer { &current } else { &self.longest }),
-                }
-            }
+        // A dead end proves nothing until the first pass has run out of alternatives.
+        if let Some((stuck, value)) = self.stuck
+            && self.diagnostic_limit.is_some()
+        {
+            return SearchVerdict::NotLinearizable {
+                order: self.longest.clone(),
+                stuck,
+                value,
+            };
         }
+
+        let order = if self.stack.len() > self.longest.len() {
+            self.current_order()
+        } else {
+            self.longest.clone()
+        };
+        SearchVerdict::Unknown { order }
     }
 
-    fn order(&self) -> impl Iterator<Item = u32> + '_ {
+    fn current_order(&self) -> Vec<usize> {
         self.stack
             .iter()
-            .map(|frame| self.entries[frame.entry as usize].operation)
-    }
-
-    fn first(&self) -> u32 {
-        self.entries[0].next
+            .map(|frame| self.events.operation(frame.invocation))
+            .collect()
     }
 
     /// Takes one step: linearizes an operation, skips it, or backtracks.
@@ -207,20 +161,22 @@ impl LinearizabilitySearch {
             return;
         }
 
-        let entry = match self.entries.get(self.cursor as usize) {
-            Some(&entry) if !entry.is_response => entry,
-            // An operation that has returned must precede every later invocation. This one is not
-            // linearized yet, so the branch fails.
-            _ => {
-                self.update_longest();
-                self.backtrack();
-                return;
-            }
+        let Some(event) = self.cursor else {
+            self.backtrack();
+            return;
         };
 
-        let op = self.ops[entry.operation as usize];
-        if let Some(after) = self.try_apply(op, entry.response != NONE) {
-            let is_new_state = self.push(self.cursor, after, op.is_read_only());
+        // An operation that has returned must precede every later invocation. This one is not
+        // linearized yet, so the branch fails.
+        if self.events.is_response(event) {
+            self.record_dead_end(self.events.operation(event));
+            self.backtrack();
+            return;
+        }
+
+        let op = self.ops[self.events.operation(event)];
+        if let Some(after) = self.try_apply(op, self.events.has_response(event)) {
+            let is_new_state = self.push(event, after);
             if is_new_state {
                 return;
             }
@@ -231,7 +187,7 @@ impl LinearizabilitySearch {
                 return;
             }
         }
-        self.cursor = entry.next;
+        self.cursor = self.events.after(event);
     }
 
     /// Returns the register's value after `op`, or `None` if linearizing it now is impossible or
@@ -251,35 +207,46 @@ impl LinearizabilitySearch {
         Some(after)
     }
 
-    /// Linearizes the operation that is invoked at `index`, which leaves the value `after`. Returns
-    /// `false` and changes nothing if that state has been explored.
-    fn push(&mut self, index: u32, after: RegisterValue, is_final: bool) -> bool {
-        let entry = self.entries[index as usize];
-        debug_assert!(!entry.is_response, "only an invocation can be linearized");
+    /// Linearizes the operation of `invocation`, which leaves the value `after`. Returns `false`
+    /// and changes nothing if that state has been explored.
+    fn push(&mut self, invocation: EventId, after: RegisterValue) -> bool {
+        debug_assert!(
+            !self.events.is_response(invocation),
+            "only an invocation can be linearized"
+        );
+        let operation = self.events.operation(invocation);
 
-        self.mark(entry.operation, true);
-        let is_new = self
-            .visited
-            .insert(&self.completed_bits, &self.pending_bits, after);
+        self.linearized.insert(operation);
+        let is_new = self.visit(after);
         if !is_new {
-            self.mark(entry.operation, false);
+            self.linearized.remove(operation);
             return false;
         }
 
+        let op = self.ops[operation];
         self.stack.push(StackFrame {
-            entry: index,
+            invocation,
             value: self.value,
-            is_final,
+            is_final: op.is_read_only(),
         });
         self.value = after;
 
-        let is_completed = entry.response != NONE;
+        let is_completed = self.events.has_response(invocation);
         self.remaining -= usize::from(is_completed);
-        let op = self.ops[entry.operation as usize];
         self.values.remove(op, is_completed);
-        self.unlink(index);
-        self.cursor = self.first();
+        self.events.unlink(invocation);
+        self.cursor = self.events.first();
         true
+    }
+
+    /// Records the state in which the linearized operations leave `value`, and returns whether it
+    /// is new.
+    fn visit(&mut self, value: RegisterValue) -> bool {
+        self.visited.insert(
+            self.linearized.completed(),
+            self.linearized.pending(),
+            value,
+        )
     }
 
     /// Undoes operations up to and including the latest one that has an alternative.
@@ -287,7 +254,7 @@ impl LinearizabilitySearch {
         while let Some(frame) = self.stack.pop() {
             self.undo(frame);
             if !frame.is_final {
-                self.cursor = self.entries[frame.entry as usize].next;
+                self.cursor = self.events.after(frame.invocation);
                 return;
             }
         }
@@ -300,18 +267,16 @@ impl LinearizabilitySearch {
         }
     }
 
-    /// Reverts the operation of a frame that has just been popped.
     fn undo(&mut self, frame: StackFrame) {
-        let entry = self.entries[frame.entry as usize];
+        let operation = self.events.operation(frame.invocation);
         self.shared = self.shared.min(self.stack.len());
         self.value = frame.value;
-        self.mark(entry.operation, false);
+        self.linearized.remove(operation);
 
-        let is_completed = entry.response != NONE;
+        let is_completed = self.events.has_response(frame.invocation);
         self.remaining += usize::from(is_completed);
-        let op = self.ops[entry.operation as usize];
-        self.values.add(op, is_completed);
-        self.relink(frame.entry);
+        self.values.add(self.ops[operation], is_completed);
+        self.events.relink(frame.invocation);
     }
 
     /// Starts over without pruning, to find the longest partial linearization.
@@ -326,163 +291,23 @@ impl LinearizabilitySearch {
                 .max(MIN_DIAGNOSTIC_STEPS),
         );
         self.visited = VisitedStates::new();
-        self.cursor = self.first();
+        self.cursor = self.events.first();
     }
 
-    fn update_longest(&mut self) {
+    /// Keeps the current order, which `blocker` has ended, if it is the longest so far.
+    fn record_dead_end(&mut self, blocker: usize) {
         if self.stuck.is_some() && self.stack.len() <= self.longest.len() {
             return;
         }
-        let Some(blocker) = self.entries.get(self.cursor as usize) else {
-            return;
-        };
 
         // Copying the whole stack each time would take quadratic time.
         self.longest.truncate(self.shared);
         for frame in &self.stack[self.shared..] {
-            self.longest
-                .push(self.entries[frame.entry as usize].operation);
+            self.longest.push(self.events.operation(frame.invocation));
         }
         debug_assert_eq!(self.longest.len(), self.stack.len());
 
         self.shared = self.stack.len();
-        self.stuck = Some((blocker.operation, self.value));
+        self.stuck = Some((blocker, self.value));
     }
-
-    fn mark(&mut self, operation: u32, linearized: bool) {
-        let OperationBit {
-            is_completed,
-            index,
-        } = self.bits[operation as usize];
-        let set = if is_completed {
-            &mut self.completed_bits
-        } else {
-            &mut self.pending_bits
-        };
-
-        let bit = 1 << (index % 64);
-        let word = &mut set[index as usize / 64];
-        debug_assert_ne!(*word & bit != 0, linearized, "every call flips the bit");
-        *word ^= bit;
-    }
-
-    /// Unlinks an invocation and its response from the list. They keep their own links, so that
-    /// `relink` can restore them.
-    fn unlink(&mut self, index: u32) {
-        for index in [index, self.entries[index as usize].response] {
-            let Some(&ListNode { previous, next, .. }) = self.entries.get(index as usize) else {
-                continue;
-            };
-            self.entries[previous as usize].next = next;
-            if let Some(next) = self.entries.get_mut(next as usize) {
-                next.previous = previous;
-            }
-        }
-    }
-
-    /// Relinks an invocation and its response, in the reverse order of unlinking.
-    fn relink(&mut self, index: u32) {
-        for index in [self.entries[index as usize].response, index] {
-            let Some(&ListNode { previous, next, .. }) = self.entries.get(index as usize) else {
-                continue;
-            };
-            self.entries[previous as usize].next = index;
-            if let Some(next) = self.entries.get_mut(next as usize) {
-                next.previous = index;
-            }
-        }
-    }
-}
-
-fn sorted_events(calls: &[RegisterCall]) -> Vec<CallEvent> {
-    let mut events = Vec::with_capacity(calls.len() * 2);
-    for (operation, call) in calls.iter().enumerate() {
-        // A read-only operation without a response constrains nothing.
-        if call.returned.is_none() && call.op.is_read_only() {
-            continue;
-        }
-
-        events.push(CallEvent {
-            time: call.invoked,
-            is_invocation: true,
-            operation,
-        });
-        if let Some(time) = call.returned {
-            events.push(CallEvent {
-                time,
-                is_invocation: false,
-                operation,
-            });
-        }
-    }
-    events.sort_unstable();
-    events
-}
-
-/// Builds the list of `events`, and points each invocation at its response.
-fn link(events: &[CallEvent], operations: usize) -> Vec<ListNode> {
-    let mut entries: Vec<ListNode> = Vec::with_capacity(events.len() + 1);
-    entries.push(ListNode {
-        operation: NONE,
-        response: NONE,
-        is_response: false,
-        previous: NONE,
-        next: if events.is_empty() { NONE } else { 1 },
-    });
-
-    let mut invocations = vec![NONE; operations];
-    for (index, event) in events.iter().enumerate() {
-        let CallEvent {
-            is_invocation,
-            operation,
-            ..
-        } = *event;
-        let node = index as u32 + 1;
-        if is_invocation {
-            invocations[operation] = node;
-        } else if let Some(invocation) = entries.get_mut(invocations[operation] as usize) {
-            invocation.response = node;
-        }
-
-        entries.push(ListNode {
-            operation: operation as u32,
-            response: NONE,
-            is_response: !is_invocation,
-            previous: node - 1,
-            next: if node as usize == events.len() {
-                NONE
-            } else {
-                node + 1
-            },
-        });
-    }
-    entries
-}
-
-/// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
-fn assign_bits(calls: &[RegisterCall], entries: &[ListNode]) -> Vec<OperationBit> {
-    // An operation that is not in `entries` is never linearized, so its bit stays unused.
-    let unused = OperationBit {
-        is_completed: false,
-        index: 0,
-    };
-    let mut bits = vec![unused; calls.len()];
-
-    let mut completed = 0;
-    let mut pending = 0;
-    for entry in entries[1..].iter().filter(|entry| !entry.is_response) {
-        let operation = entry.operation as usize;
-        let is_completed = calls[operation].returned.is_some();
-        let count = if is_completed {
-            &mut completed
-        } else {
-            &mut pending
-        };
-        bits[operation] = OperationBit {
-            is_completed,
-            index: *count,
-        };
-        *count += 1;
-    }
-    bits
 }

@@ -68,7 +68,6 @@ impl VisitedStates {
         true
     }
 
-    /// Returns the key that a nonzero element of `table` refers to.
     fn key_at(&self, start: u32) -> &[u64] {
         let start = start as usize - 1;
         let lengths = self.words[start + 1];

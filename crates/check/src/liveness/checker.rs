@@ -10,13 +10,11 @@ use raftworks_core::{Index, Leave, ServerId, Term, Time};
 use raftworks_sim::{Client, Digest, HealedQuorum, Host, World};
 
 use super::guarantee::Guarantee;
+use super::livelock::LivelockDetector;
 use super::{
     LivenessBounds, LivenessFailure, LivenessRequirement, LivenessVerdict, REQUIREMENTS,
     ReplicationLag, RequirementResult, operations,
 };
-
-/// Number of times a leaderless cluster must return to the same state to count as livelocked.
-const LIVELOCK_RETURNS: u32 = 3;
 
 /// Number of times that the election deadline starts over because a stable leader was lost for a
 /// legitimate reason, such as its removal.
@@ -33,21 +31,14 @@ struct Tenure {
     last: Index,
 }
 
-/// A state of the leaderless cluster at the start of a term. One that recurs indicates a livelock.
-#[derive(Clone, Copy, Debug)]
-struct ElectionState {
-    hash: u64,
-    occurrences: u32,
-}
-
 /// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
 pub struct LivenessChecker {
     /// The servers that must make progress. If there is no guarantee, `bounds` is `None`, and this
     /// only names the healed servers for the verdict.
     guarantee: Guarantee,
-    /// The time limits, or `None` if recovery is not guaranteed. `fail` clears them if it finds
-    /// that the guarantee has lapsed.
+    /// The time limits, or `None` if recovery is not guaranteed. They are cleared if a failure is
+    /// excused.
     bounds: Option<LivenessBounds>,
     /// Time from which the election deadline counts.
     election_start: Time,
@@ -59,9 +50,7 @@ pub struct LivenessChecker {
     client_targets: Vec<u64>,
     /// The time at which each of the [`REQUIREMENTS`] was first met in the current tenure.
     met_at: [Option<Time>; REQUIREMENTS.len()],
-    election_states: Vec<ElectionState>,
-    /// The highest term for which an election state has been recorded.
-    latest_term: Term,
+    livelock: LivelockDetector,
     verdict: Option<LivenessVerdict>,
 }
 
@@ -87,8 +76,7 @@ impl LivenessChecker {
             tenure: None,
             client_targets: Vec::new(),
             met_at: [None; REQUIREMENTS.len()],
-            election_states: Vec::new(),
-            latest_term: Term(0),
+            livelock: LivelockDetector::default(),
             verdict: None,
         };
         liveness.observe(world);
@@ -122,14 +110,14 @@ impl LivenessChecker {
         if let Err(failure) = self.track_leader(world, bounds) {
             // The leader may have been stable for long enough before it was disrupted.
             self.met_at[LivenessRequirement::StableLeader as usize] = None;
-            return self.fail(world, LivenessRequirement::StableLeader, failure);
+            return self.fail_unless_excused(world, LivenessRequirement::StableLeader, failure);
         }
 
         let Some(tenure) = self.tenure else {
-            self.record_election_state(world);
+            self.livelock.observe(world);
             if now > self.election_start.after_us(bounds.leader_us) {
                 let failure = self.no_leader_failure(world, bounds.leader_us);
-                self.fail(world, LivenessRequirement::Leader, failure);
+                self.fail_unless_excused(world, LivenessRequirement::Leader, failure);
             }
             return;
         };
@@ -142,7 +130,7 @@ impl LivenessChecker {
         if has_recovered {
             self.check_operations(world, tenure);
         } else if let Some((requirement, failure)) = self.overdue(world, tenure, bounds) {
-            self.fail(world, requirement, failure);
+            self.fail_unless_excused(world, requirement, failure);
         }
     }
 
@@ -174,15 +162,7 @@ impl LivenessChecker {
             self.is_unmet(requirement) && world.now() > tenure.since.after_us(limit_us)
         };
 
-        // A client first finishes its pending request, then pauses, then sends the one that counts.
-        let think_time_us = world
-            .settings()
-            .clients
-            .iter()
-            .map(|client| client.think_time.max_us)
-            .max();
-        let responses_us = 2 * bounds.response_us + think_time_us.unwrap_or(0);
-        if is_overdue(Responses, responses_us) {
+        if is_overdue(Responses, responses_limit_us(world, bounds)) {
             let failure = LivenessFailure::Responses {
                 since: tenure.since,
                 within_us: bounds.response_us,
@@ -227,7 +207,7 @@ impl LivenessChecker {
         {
             let limit_us = bounds.convergence_us + bounds.stable_leader_us;
             if let Err(failure) = operations::check(world, &self.guarantee, leader, limit_us) {
-                return self.fail(world, LivenessRequirement::Operations, failure);
+                return self.fail_unless_excused(world, LivenessRequirement::Operations, failure);
             }
             self.mark_met(LivenessRequirement::Operations, world.now());
         }
@@ -360,14 +340,20 @@ impl LivenessChecker {
 
     /// Fails an overdue requirement, unless a leader is no longer guaranteed, or a removed server
     /// is disrupting the cluster and no option protects against that.
-    fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
+    fn fail_unless_excused(
+        &mut self,
+        world: &World,
+        requirement: LivenessRequirement,
+        failure: LivenessFailure,
+    ) {
         // A membership change that completes during the check can make an election impossible.
-        let bounds = [self.bounds, bounds_for(world, &self.guarantee)];
-        let is_guaranteed = requirement != LivenessRequirement::Leader
-            || bounds
-                .iter()
-                .all(|bounds| bounds.is_some_and(|bounds| bounds.guarantees_leader));
-        if !is_guaranteed || has_disruptive_server(world, &self.guarantee) {
+        let guarantees_leader =
+            |bounds: Option<LivenessBounds>| bounds.is_some_and(|bounds| bounds.guarantees_leader);
+        let is_leader_guaranteed =
+            guarantees_leader(self.bounds) && guarantees_leader(bounds_for(world, &self.guarantee));
+        let is_election_excused =
+            requirement == LivenessRequirement::Leader && !is_leader_guaranteed;
+        if is_election_excused || has_disruptive_server(world, &self.guarantee) {
             self.bounds = None;
             return self.decide(None);
         }
@@ -402,58 +388,7 @@ impl LivenessChecker {
         });
     }
 
-    /// Records the cluster state when a new term begins, to detect livelock. Current terms are
-    /// stored relative to the highest, so that states can repeat.
-    fn record_election_state(&mut self, world: &World) {
-        let hosts = || world.hosts().iter().filter(|host| host.is_up());
-        let highest = hosts()
-            .map(|host| host.node().term())
-            .max()
-            .unwrap_or_default();
-        if highest <= self.latest_term {
-            return;
-        }
-        self.latest_term = highest;
-
-        let mut digest = Digest::new();
-        for host in hosts() {
-            let node = host.node();
-            digest.add_all(&[
-                host.id().0,
-                node.role() as u64,
-                highest.0 - node.term().0,
-                node.log().last().index.0,
-                node.log().last().term.0,
-                node.leader().map_or(0, |id| id.0),
-            ]);
-        }
-        let hash = digest.value();
-
-        match self
-            .election_states
-            .iter_mut()
-            .find(|state| state.hash == hash)
-        {
-            Some(state) => state.occurrences += 1,
-            None => self.election_states.push(ElectionState {
-                hash,
-                occurrences: 1,
-            }),
-        }
-    }
-
     fn no_leader_failure(&self, world: &World, within_us: u64) -> LivenessFailure {
-        let occurrences = self
-            .election_states
-            .iter()
-            .map(|state| state.occurrences)
-            .max();
-        let returns = match occurrences {
-            // The first occurrence of a state is not a return to it.
-            Some(times) if times > LIVELOCK_RETURNS => Some(times - 1),
-            _ => None,
-        };
-
         let roles = self
             .guarantee
             .healthy
@@ -463,7 +398,7 @@ impl LivenessChecker {
             .map(|host| (host.id(), host.node().role(), host.node().term()));
         LivenessFailure::Leader {
             within_us,
-            returns,
+            returns: self.livelock.returns(),
             roles: roles.collect(),
             removed_voter: None,
         }
@@ -490,8 +425,20 @@ fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
     LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)
 }
 
-/// Returns whether a removed server keeps starting elections, with neither PreVote nor leader
-/// stickiness to protect the others (dissertation §4.2.3).
+/// Returns the time in which every client must complete an operation that it sent in the tenure.
+fn responses_limit_us(world: &World, bounds: LivenessBounds) -> u64 {
+    let think_time_us = world
+        .settings()
+        .clients
+        .iter()
+        .map(|client| client.think_time.max_us)
+        .max();
+    // A client first finishes its pending request, then pauses, then sends the one that counts.
+    2 * bounds.response_us + think_time_us.unwrap_or(0)
+}
+
+/// Returns whether a removed server can start elections, with neither PreVote nor leader stickiness
+/// to protect the others (dissertation §4.2.3).
 fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
     let ids = guarantee
         .healthy

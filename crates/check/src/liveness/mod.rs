@@ -14,6 +14,7 @@
 //!
 //! - `guarantee`: the servers that must make progress under the current faults.
 //! - `checker`: evaluates the requirements during a run.
+//! - `livelock`: recognizes elections that repeat themselves.
 //! - `external`: the weaker requirements for an external implementation.
 //! - `operations`: tries writes, reads and administrative operations on the recovered cluster.
 //! - `verdict`: the requirements and their results.
@@ -24,6 +25,7 @@ mod bounds;
 mod checker;
 mod external;
 mod guarantee;
+mod livelock;
 mod operations;
 mod recovery;
 mod verdict;

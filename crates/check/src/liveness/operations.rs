@@ -56,7 +56,6 @@ pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_u
     operator.transfer()
 }
 
-/// The copy of the cluster, and the leader that it must keep.
 struct Operator<'a> {
     world: World,
     guarantee: &'a Guarantee,
@@ -160,7 +159,8 @@ impl Operator<'_> {
         let million = u64::from(MILLION);
         let lease_us =
             config.election_timeout_min_us * million / (million + config.max_clock_drift_ppm);
-        let renewal_us = config.heartbeat_interval_us + 4 * self.guarantee.healthy.max_latency_us;
+        let round_trip_us = 2 * self.guarantee.healthy.max_latency_us;
+        let renewal_us = config.heartbeat_interval_us + 2 * round_trip_us;
         config.lease_reads && renewal_us < lease_us
     }
 
@@ -245,20 +245,7 @@ impl Operator<'_> {
         }
 
         let followers = self.followers();
-        let available = voters.iter().filter(|id| followers.contains(id)).count();
-        let can_toggle = |&id: &ServerId| {
-            let is_follower = followers.contains(&id);
-            if id == self.leader {
-                return false;
-            }
-            // A learner must catch up before it is promoted (dissertation §4.2.1).
-            if !voters.contains(&id) {
-                return is_follower;
-            }
-            // The available voters must remain a majority of the smaller configuration.
-            2 * (available - usize::from(is_follower)) >= voters.len()
-        };
-        let Some(id) = self.choose(configuration.all().into_iter().filter(can_toggle)) else {
+        let Some(id) = self.member_to_toggle(voters, &followers) else {
             return Ok(());
         };
         if voters.contains(&id) {
@@ -280,6 +267,25 @@ impl Operator<'_> {
             members,
             stay: false,
         })
+    }
+
+    /// Picks a learner that can be promoted, or one of `voters` that can be demoted.
+    fn member_to_toggle(&self, voters: &[ServerId], followers: &[ServerId]) -> Option<ServerId> {
+        let available = voters.iter().filter(|id| followers.contains(id)).count();
+        let can_toggle = |id: &ServerId| {
+            let is_follower = followers.contains(id);
+            if voters.contains(id) {
+                // The available voters must remain a majority of the smaller configuration.
+                2 * (available - usize::from(is_follower)) >= voters.len()
+            } else {
+                // A learner must catch up before it is promoted (dissertation §4.2.1).
+                is_follower
+            }
+        };
+
+        let members = self.leader().node().configuration().all();
+        let others = members.into_iter().filter(|&id| id != self.leader);
+        self.choose(others.filter(can_toggle))
     }
 
     fn change(&mut self, change: MemberChange) -> Outcome {

@@ -41,7 +41,6 @@ pub struct Suspicion {
 #[derive(Clone, Copy, Debug)]
 struct SuspectKey {
     result: LinearizabilityResult,
-    /// Number of responses since the key became suspect.
     responses: u64,
     /// Value of `responses` at which the next search is due.
     search_after: u64,
@@ -224,7 +223,6 @@ impl Suspicions {
         }
     }
 
-    /// Counts a response on `key`, if the key is suspect. Returns whether another search is due.
     fn count_response(&mut self, key: &Arc<str>) -> bool {
         let Some(suspect) = self.suspect_keys.get_mut(key) else {
             return false;

@@ -75,7 +75,6 @@ impl GhostLog {
             .unwrap_or(&self.configurations[0])
     }
 
-    /// Records a committed configuration, unless one at the same or a later index is known.
     pub(super) fn push_configuration(&mut self, quorum_config: QuorumConfig) {
         if quorum_config.index > self.latest_configuration().index {
             Arc::make_mut(&mut self.configurations).push(quorum_config);

@@ -19,6 +19,9 @@ use super::ViolationDetail;
 use super::exactly_once::FirstPending;
 use crate::history::{CommandEffect, History, Moment, OperationStatus};
 
+/// Number of premature commands that are remembered.
+const MAX_PREMATURE: usize = 64;
+
 /// Client history, plus a reference key-value store to compare responses with.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ResponseChecker {
@@ -41,19 +44,29 @@ struct PrematureCommand {
     effect: CommandEffect,
 }
 
-const MAX_PREMATURE: usize = 64;
+/// A value of a key, and the index of the entry that wrote it.
+#[derive(Clone, Debug)]
+struct Version {
+    index: Index,
+    value: Arc<str>,
+}
 
 #[derive(Clone, Debug, Default)]
 struct KeyVersions {
-    /// Index and resulting value of each entry that wrote the key, in log order.
-    versions: ChunkedVec<(Index, Arc<str>)>,
+    /// Every version of the key, in log order.
+    versions: ChunkedVec<Version>,
     /// Index of the latest version that any client has observed.
     last_observed: Index,
 }
 
 impl KeyVersions {
     fn current(&self) -> Option<&Arc<str>> {
-        self.versions.last().map(|(_, value)| value)
+        self.versions.last().map(|version| &version.value)
+    }
+
+    fn write(&mut self, index: Index, value: &Arc<str>) {
+        let value = Arc::clone(value);
+        self.versions.push(Version { index, value });
     }
 
     /// Applies `command`, the entry at `index`, and returns the result that its client must get.
@@ -61,13 +74,13 @@ impl KeyVersions {
     fn apply(&mut self, index: Index, command: &Command) -> CommandResult {
         match command.kind() {
             CommandKind::Set { value } => {
-                self.versions.push((index, Arc::clone(value)));
+                self.write(index, value);
                 CommandResult::Done
             }
             CommandKind::CompareAndSet { expected, value }
                 if self.current() == expected.as_ref() =>
             {
-                self.versions.push((index, Arc::clone(value)));
+                self.write(index, value);
                 CommandResult::Done
             }
             CommandKind::CompareAndSet { .. } => CommandResult::Mismatch {
@@ -80,19 +93,22 @@ impl KeyVersions {
     }
 
     /// Returns the latest version at or before `index`.
-    fn version_at(&self, index: Index) -> Option<&(Index, Arc<str>)> {
+    fn version_at(&self, index: Index) -> Option<&Version> {
         // Most responses concern the last version.
         if let Some(last) = self.versions.last()
-            && last.0 <= index
+            && last.index <= index
         {
             return Some(last);
         }
-        let count = self.versions.partition_point(|(at, _)| *at <= index);
+        let count = self
+            .versions
+            .partition_point(|version| version.index <= index);
         self.versions.get(count.checked_sub(1)?)
     }
 
     fn version_index(&self, index: Index) -> Index {
-        self.version_at(index).map_or(Index::ZERO, |(at, _)| *at)
+        self.version_at(index)
+            .map_or(Index::ZERO, |version| version.index)
     }
 }
 
@@ -144,15 +160,16 @@ impl ResponseChecker {
             .history
             .begin(client, invocation, now, min_version, self.answered);
 
-        if let (Some(effect), Invocation::Command(command)) =
-            (self.premature(client, invocation.sequence()), invocation)
-        {
+        if let (Some(effect), Invocation::Command(command)) = (
+            self.premature_effect(client, invocation.sequence()),
+            invocation,
+        ) {
             self.history.record_effect(command, effect);
         }
         number
     }
 
-    fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
+    fn premature_effect(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
         self.premature
             .iter()
             .find(|command| command.client == client && command.sequence == sequence)
@@ -203,7 +220,9 @@ impl ResponseChecker {
     /// stay in the history.
     pub(super) fn discard_after(&mut self, kept: Index) {
         for key in self.keys.values_mut() {
-            let retained = key.versions.partition_point(|(at, _)| *at <= kept);
+            let retained = key
+                .versions
+                .partition_point(|version| version.index <= kept);
             key.versions.truncate(retained);
         }
         for first_pending in &mut self.first_pending {
@@ -232,7 +251,7 @@ impl ResponseChecker {
     fn has_taken_effect(&self, client: ClientId, sequence: u64) -> bool {
         match self.history.get_by_sequence(client, sequence) {
             Some(record) => record.effect.is_some(),
-            None => self.premature(client, sequence).is_some(),
+            None => self.premature_effect(client, sequence).is_some(),
         }
     }
 
@@ -354,16 +373,17 @@ impl ReceivedResponse<'_> {
     /// Checks that a read that bypassed the log returned the value at a sufficiently recent index.
     fn check_read(&self, key: &KeyVersions) -> ResponseErrors {
         let version = key.version_at(self.index);
-        let value = version.map(|(_, value)| value);
-        let recent_enough = version.map_or(Index::ZERO, |(at, _)| *at) >= self.min_version;
-        let same = match self.outcome {
+        let value = version.map(|version| &version.value);
+        let recent_enough =
+            version.map_or(Index::ZERO, |version| version.index) >= self.min_version;
+        let has_value = match self.outcome {
             CommandResult::Value { value: returned } => returned.as_ref() == value,
             _ => false,
         };
 
         let state = if !recent_enough {
             Some(self.stale_read(self.index))
-        } else if !same {
+        } else if !has_value {
             Some(self.wrong_response(self.index))
         } else {
             None
@@ -410,8 +430,9 @@ impl ReceivedResponse<'_> {
 
         // A command may read a version that was observed before it began, but not create it.
         let version = key.version_index(index);
-        let changed = version == index;
-        let recent_enough = version > self.min_version || (version == self.min_version && !changed);
+        let is_creator = version == index;
+        let recent_enough =
+            version > self.min_version || (version == self.min_version && !is_creator);
         if effect.outcome != *self.outcome {
             errors.effect = Some(self.wrong_response(index));
             errors.state = errors.effect;

@@ -26,11 +26,13 @@ mod clients;
 #[cfg(feature = "monitor")]
 mod contract;
 mod election_history;
+mod elections;
 mod exactly_once;
 mod external;
 mod forced_reconfiguration;
 mod ghost_log;
 mod hashed_log;
+mod leader_record;
 mod linearizability_fast_path;
 mod logs;
 mod membership;
@@ -58,6 +60,7 @@ use external::AcknowledgedCommands;
 use forced_reconfiguration::ForcedEntries;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
+pub(crate) use leader_record::ObservedProgress;
 use linearizability_fast_path::ResponseChecker;
 #[cfg(feature = "monitor")]
 use monitor::Monitor;
@@ -72,8 +75,8 @@ use reads::ReadRecords;
 pub use reads::{Stamp, VectorClock};
 pub use requirement::Requirement;
 use results::CheckResults;
+pub(crate) use server_record::ObservedState;
 use server_record::ServerRecord;
-pub(crate) use server_record::{ObservedProgress, ObservedState};
 use state_machines::AppliedEntry;
 pub use violation::{CommitFault, ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
 
@@ -82,7 +85,8 @@ pub use violation::{CommitFault, ConfigurationRule, SnapshotFault, Violation, Vi
 pub(crate) struct Checker {
     servers: Vec<ServerRecord>,
     ghost_entries: GhostEntries,
-    /// The entries that are really committed, whatever the servers believe.
+    /// The committed entries. They follow from the core's disks, or from an external node's
+    /// reports.
     committed: GhostLog,
     elections: ElectionHistory,
     forced: ForcedEntries,

@@ -1,4 +1,4 @@
-//! Checks that a quorum confirms each read of an external node (§8).
+//! Checks that a quorum confirms each read of an external node, unless leases are enabled (§8).
 //!
 //! An unconfirmed answer is rarely stale, because that also takes a new leader and a new write. So
 //! this check does not wait for the stale answer. It requires that the server has heard from a

@@ -5,12 +5,11 @@
 
 use raftworks_core::{Configuration, Index, Role, ServerId, Term};
 
+use super::leader_record::{ObservedProgress, ProgressCheck};
 use super::property::{Property, Severity};
 use super::quorum::QuorumConfig;
 use super::results::CheckResults;
-use super::server_record::{
-    DeliveredRequest, ObservedProgress, ObservedState, ProgressCheck, VoteRequest,
-};
+use super::server_record::{DeliveredRequest, ObservedState, VoteRequest};
 use super::violation::{ConfigurationRule, ViolationDetail};
 use super::{Checker, server_slot};
 

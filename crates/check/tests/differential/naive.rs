@@ -26,7 +26,6 @@ struct Election {
     log: Vec<PlainEntry>,
 }
 
-/// A follower's acknowledgment of the log up to `index`.
 struct Ack {
     term: u64,
     leader: ServerId,

@@ -10,7 +10,8 @@ use raftworks_check::{
     CommitFault, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,
 };
 
-/// One way to violate a property, whatever the servers, terms and indexes. `Display` prints its key.
+/// One way to violate a property, whatever the servers, terms and indexes. `Display` prints its
+/// key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Cause {
     /// The safety property, or `None` for liveness.

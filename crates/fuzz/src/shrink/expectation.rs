@@ -28,7 +28,7 @@ pub(super) struct UnmetExpectation {
     text: String,
     /// The state that was observed instead.
     actual: ActualState,
-    /// A seed with which the expectation is met, if there is one below [`CONTROL_SEEDS`].
+    /// The first seed below [`CONTROL_SEEDS`] with which all remaining expectations are met.
     passing_seed: Option<u64>,
     /// Number of clients and request steps.
     requests: usize,

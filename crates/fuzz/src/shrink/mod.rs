@@ -115,8 +115,8 @@ impl Shrinker {
         self.search.is_done()
     }
 
-    /// Drops the steps after the failure. Call this before you abandon an unfinished search, since
-    /// a scenario with steps that are never reached cannot pass.
+    /// Tries to drop the trailing steps after the failure. Call this before you abandon an
+    /// unfinished search, since a scenario with steps that are never reached cannot pass.
     pub fn truncate(&mut self) {
         let search = &mut self.search;
         if let PassResult::Candidate(candidate) =
@@ -255,17 +255,14 @@ impl Search {
             return false;
         };
 
+        if self.breaks_lease_reads(&candidate) {
+            return false;
+        }
+
+        // Give an external implementation time to fail later. The end is moved back below.
         let is_external = candidate.implementation.is_some();
-        // Give the candidate time to fail later. Its end is moved back to the failure below.
         if is_external {
             candidate.until = candidate.until.after_us(DELAY_SLACK_US);
-        }
-        // Do not trade the original liveness failure for reads that can never succeed.
-        if self.failure.missed.is_some()
-            && has_lease_reads_without_leases(&candidate)
-            && !has_lease_reads_without_leases(&self.best)
-        {
-            return false;
         }
 
         self.runs += 1;
@@ -281,12 +278,7 @@ impl Search {
         }
 
         if is_external {
-            let until = candidate
-                .expectations
-                .iter()
-                .map(|expectation| expectation.timing.end())
-                .fold(failure.time, Ord::max);
-            Arc::make_mut(&mut candidate).until = until;
+            end_at_failure(Arc::make_mut(&mut candidate), &failure);
         }
         self.best = candidate;
         self.failure = failure;
@@ -294,6 +286,21 @@ impl Search {
         self.accepted += 1;
         true
     }
+
+    /// Returns whether `candidate` could trade a liveness failure for reads that can never succeed.
+    fn breaks_lease_reads(&self, candidate: &Scenario) -> bool {
+        self.failure.missed.is_some()
+            && has_lease_reads_without_leases(candidate)
+            && !has_lease_reads_without_leases(&self.best)
+    }
+}
+
+fn end_at_failure(scenario: &mut Scenario, failure: &FailurePoint) {
+    scenario.until = scenario
+        .expectations
+        .iter()
+        .map(|expectation| expectation.timing.end())
+        .fold(failure.time, Ord::max);
 }
 
 /// Returns the scenario that the text of `scenario` describes, with the same implementation.
@@ -304,7 +311,6 @@ fn print_and_parse(scenario: &Scenario) -> Option<Scenario> {
     })
 }
 
-/// Returns whether a client uses lease reads although leases are disabled.
 fn has_lease_reads_without_leases(scenario: &Scenario) -> bool {
     let cluster = &scenario.cluster;
     let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;

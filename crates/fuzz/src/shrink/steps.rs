@@ -13,7 +13,7 @@ const MAX_STEPS_FOR_PAIRS: usize = 40;
 const MAX_CHUNK_LEN: usize = 1024;
 /// Number of steps above which a scenario is worth trying with other seeds.
 const SHORT_SCENARIO_STEPS: usize = 8;
-/// Number of other seeds to try per round.
+/// Maximum number of other seeds to try per round.
 const RESEED_ATTEMPTS: usize = 600;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
@@ -49,7 +49,7 @@ fn is_text_only(directive: &Directive) -> bool {
     )
 }
 
-/// Proposes removing all stalls, all snapshots, or all crashes and restarts at once.
+/// Proposes removing all stalls, all snapshots, or all restarts and plain crashes at once.
 ///
 /// This is only for an implementation whose threads can be stalled. Its runs are slow, and a stall
 /// that the failure does not need would wrongly suggest a race.

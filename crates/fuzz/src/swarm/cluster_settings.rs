@@ -22,6 +22,12 @@ const SIZES: [(u64, u64); 7] = [(1, 1), (2, 2), (3, 8), (4, 3), (5, 4), (6, 1), 
 /// Number of unacknowledged messages per follower in runs that build up backlogs.
 const BACKLOG_WINDOW: u32 = 1_000;
 
+/// The lowest drift bound that a temporary setting gives to leases.
+const PESSIMISTIC_DRIFT_PPM: u32 = 600_000;
+
+/// A heartbeat interval at which replies fall behind by more rounds than a leader remembers.
+const RAPID_HEARTBEAT_US: u64 = 3_000;
+
 pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {
     let (min_servers, max_servers) = profile.servers;
     let servers = rng.weighted(&SIZES).clamp(min_servers, max_servers);
@@ -114,7 +120,7 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     }
 
     for _ in 0..rng.choose([0, 3, 8, 20]) {
-        let setting = setting(rng, cluster, cluster.options.lease_drift_ppm.is_some());
+        let setting = safe_setting(rng, cluster, cluster.options.lease_drift_ppm.is_some());
         cluster.set(setting);
     }
     if rng.percent(20) {
@@ -168,8 +174,10 @@ pub(super) fn temporary_setting(
     if let Some(drift_ppm) = cluster.options.lease_drift_ppm
         && rng.percent(50)
     {
-        let other = rng.percent(50).then_some(drift_ppm.max(600_000));
-        return [other, Some(drift_ppm)].map(Setting::Lease);
+        let temporary = rng
+            .percent(50)
+            .then_some(drift_ppm.max(PESSIMISTIC_DRIFT_PPM));
+        return [temporary, Some(drift_ppm)].map(Setting::Lease);
     }
 
     let server = ServerId(rng.between(1, cluster.servers));
@@ -191,14 +199,13 @@ pub(super) fn temporary_setting(
         limit(ResourceLimit::CommandBytes, command_bytes),
         snapshot_limit,
         [false, config.campaigns].map(campaign),
-        // Replies fall behind by more rounds than a leader remembers.
-        [3_000, cluster.heartbeat_us].map(Setting::Heartbeat),
+        [RAPID_HEARTBEAT_US, cluster.heartbeat_us].map(Setting::Heartbeat),
     ])
 }
 
 /// Returns a random setting that is safe to apply to `cluster` at any time. `leases` is whether the
 /// run uses leases at all.
-pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: bool) -> Setting {
+pub(super) fn safe_setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: bool) -> Setting {
     loop {
         let setting = any_setting(rng, cluster.servers);
         if is_safe(setting, cluster, leases) {
@@ -235,7 +242,7 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let few = rng.log_uniform(1, 8);
     let bytes = rng.log_uniform(8, 400);
     let timeout = DelayDistribution::between(150_000, rng.choose([250_000, 900_000]));
-    let backoff = backoff(rng);
+    let backoff = any_backoff(rng);
     let custom = rng.choose([
         ServerOverride::ElectionTimeout(timeout),
         ServerOverride::Heartbeat(few * 12_000),
@@ -279,7 +286,7 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     ])
 }
 
-fn backoff(rng: &mut SwarmRng) -> Backoff {
+fn any_backoff(rng: &mut SwarmRng) -> Backoff {
     rng.choose([
         Backoff::Redraw,
         Backoff::Exponential,
@@ -305,7 +312,6 @@ pub(super) fn links(rng: &mut SwarmRng) -> Vec<InitialLink> {
     (0..count).map(link).collect()
 }
 
-/// The respect in which a link gets worse.
 #[derive(Clone, Copy)]
 enum Degradation {
     Loss,

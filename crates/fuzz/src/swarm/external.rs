@@ -104,7 +104,7 @@ fn run_random_faults(
     let mut rng = SwarmRng::new(seed);
     let scenario = Scenario {
         seed,
-        cluster: cluster(&mut rng, capabilities),
+        cluster: choose_cluster(&mut rng, capabilities),
         links: cluster_settings::links(&mut rng),
         implementation: Some(implementation.clone()),
         ..Scenario::default()
@@ -114,7 +114,7 @@ fn run_random_faults(
     world.omit_packets();
 
     let mut recovery_rng = rng.split();
-    let is_allowed = |kind| is_allowed(kind, capabilities, leases);
+    let is_allowed = |kind| suits_implementation(kind, capabilities, leases);
     let mut injector = FaultInjector::new(rng, &world, is_allowed);
     if recovery_rng.split().percent(20) {
         injector.focus_on_late_messages(is_allowed);
@@ -132,7 +132,7 @@ fn run_random_faults(
     }
 }
 
-fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
+fn suits_implementation(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
     match kind {
         FaultKind::Crash | FaultKind::Disk => capabilities.persistence,
         // A lease relies on election timeouts that do not expire early.
@@ -152,7 +152,7 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
 /// Returns the cluster's settings. Unless the library has its own timeouts, the election timeout is
 /// 150 to 300 ms, and its minimum is a multiple of the heartbeat interval, so that a library that
 /// counts ticks can honor both.
-fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
+fn choose_cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     let servers = cluster_size(rng, capabilities);
     let max_latency_us = rng.weighted(&[
         (1_500, 1),
@@ -163,14 +163,14 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
         (150_000, 1),
     ]);
     let max_write_us = rng.weighted(&[(0, 1), (500, 1), (2_000, 2), (10_000, 2), (30_000, 1)]);
-    let options = options(rng, capabilities);
+    let options = choose_options(rng, capabilities);
     let leases = options.lease_drift_ppm.is_some();
     let client_count = rng.weighted(&[(0, 1), (1, 4), (2, 2), (3, 1)]);
     let has_spares = capabilities.membership != MembershipModel::Fixed && rng.percent(40);
 
     let mut cluster = ClusterSettings {
         servers,
-        members: has_spares.then(|| members(rng, servers, capabilities)),
+        members: has_spares.then(|| choose_members(rng, servers, capabilities)),
         options,
         heartbeat_us: rng.weighted(&[(50_000, 3), (30_000, 1)]),
         link: LinkSettings {
@@ -201,7 +201,6 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     cluster
 }
 
-/// Picks a cluster size, and moves it to a nearby one that the implementation supports.
 fn cluster_size(rng: &mut SwarmRng, capabilities: Capabilities) -> u64 {
     let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
     let servers = rng.weighted(&SIZES).min(max_servers).max(min_servers);
@@ -211,8 +210,7 @@ fn cluster_size(rng: &mut SwarmRng, capabilities: Capabilities) -> u64 {
         .unwrap_or(servers)
 }
 
-/// Sets the longest election timeout and the heartbeat interval, so that they have the same ratios
-/// to the shortest election timeout as in the library's own `timeouts`.
+/// Scales the library's own `timeouts` to the cluster's shortest election timeout.
 fn adopt_proportions(cluster: &mut ClusterSettings, timeouts: Timeouts) {
     let min_us = cluster.election_timeout.min_us;
     let scale = |us: u64| {
@@ -222,7 +220,7 @@ fn adopt_proportions(cluster: &mut ClusterSettings, timeouts: Timeouts) {
     cluster.heartbeat_us = scale(timeouts.heartbeat_us).max(1_000);
 }
 
-fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
+fn choose_options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
     let leases = capabilities.always_leases || (capabilities.lease_reads && rng.percent(30));
     let snapshots = capabilities.snapshots && rng.percent(60);
     Options {
@@ -237,7 +235,7 @@ fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
 }
 
 /// Returns an initial configuration, which may leave out some servers as spares.
-fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> MemberSettings {
+fn choose_members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> MemberSettings {
     // The larger of two draws favors configurations with many voters.
     let mut voter_count = rng.between(1, servers).max(rng.between(1, servers));
     if let Some([min_servers, _]) = capabilities.cluster_sizes {
@@ -255,23 +253,18 @@ fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> Memb
 
 /// Appends the recovery phase, and returns the time of its last step.
 ///
-/// It heals the cluster and sends a write. In between, it may crash a minority permanently, because
-/// a spare server can hide that the others are stuck. Some runs end with requests to a cluster that
-/// has long been healthy, which must answer each of them.
+/// It heals the cluster and, unless the implementation has only elections, sends a write. In
+/// between, it may crash a minority permanently, because a spare server can hide that the others
+/// are stuck. Some runs end with requests to a cluster that has long been healthy, which must
+/// answer each of them.
 fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
-    let mut voters = world.resolve(&Selector::Voters);
+    let voters = world.resolve(&Selector::Voters);
     let tolerated = voters.len().saturating_sub(1) / 2;
     let mut time = start;
     world.append_step(time, Action::SettleAll);
 
     if tolerated > 0 && rng.percent(60) {
-        let mut lost = Vec::new();
-        while lost.len() < tolerated
-            && let Some(index) = rng.index(voters.len())
-        {
-            lost.push(voters.remove(index));
-        }
-        lost.sort_unstable();
+        let lost = choose_servers(rng, voters, tolerated);
 
         // Sometimes crash the leader instead, at once or after it has had time to be elected.
         let (target, delay_us) = if rng.percent(30) {
@@ -302,4 +295,19 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         world.append_step(time, recovery_write("probe"));
     }
     time
+}
+
+fn choose_servers(
+    rng: &mut SwarmRng,
+    mut candidates: Vec<ServerId>,
+    count: usize,
+) -> Vec<ServerId> {
+    let mut chosen = Vec::new();
+    while chosen.len() < count
+        && let Some(index) = rng.index(candidates.len())
+    {
+        chosen.push(candidates.remove(index));
+    }
+    chosen.sort_unstable();
+    chosen
 }

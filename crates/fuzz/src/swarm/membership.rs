@@ -20,7 +20,7 @@ enum ChangeKind {
     AddLearner,
     Remove,
     Quorums,
-    /// Changes to unrelated members by joint consensus.
+    /// Changes to a random set of members by joint consensus.
     Replace,
 }
 

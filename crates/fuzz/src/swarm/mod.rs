@@ -14,6 +14,7 @@
 //! - `injector`: when faults are injected and repaired.
 //! - `faults`: the actions for each type of fault.
 //! - `recovery`: the recovery phase and its lasting faults.
+//! - `goal`: which failures count.
 //! - `external`: the variant for another Raft implementation.
 //! - `openings`: the handwritten scenarios of its first seeds.
 //!
@@ -32,22 +33,23 @@
 mod cluster_settings;
 pub mod external;
 mod faults;
+mod goal;
 mod injector;
 mod membership;
 mod openings;
 mod recovery;
 mod rng;
 
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
-use raftworks_check::{Coverage, Property, SnapshotFault, Violation, ViolationDetail};
-use raftworks_core::{Index, ServerId, Time};
+use raftworks_check::{Coverage, Property, Violation};
+use raftworks_core::Time;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Digest, EventKind, Setting};
 
 use self::faults::FaultKind;
+use self::goal::Goal;
 use self::injector::FaultInjector;
 use self::rng::SwarmRng;
 use super::{InconclusiveReason, Verdict};
@@ -70,8 +72,6 @@ pub struct SwarmProfile {
 }
 
 impl Default for SwarmProfile {
-    /// Returns a profile with up to ten seconds of faults, one to seven servers, and membership
-    /// changes.
     fn default() -> Self {
         SwarmProfile {
             chaos_us: 10_000_000,
@@ -191,7 +191,7 @@ pub fn generate(
         until: Time(2 * settle_at.0),
         ..world.extended_scenario().clone()
     };
-    let result = finish(world, scenario.until, goal(&injector));
+    let result = run_to_end(world, scenario.until, goal(&injector));
 
     // Recovery can outlast the planned end, and the scenario must include a failure during it.
     let is_cut_short = result.liveness.is_none() && !result.recovery_skipped;
@@ -245,94 +245,6 @@ fn inject_faults(
     until
 }
 
-/// The violations that a run looks for.
-#[derive(Clone, Copy)]
-struct Goal {
-    /// The only property whose violation stops the run, or `None` for any.
-    target: Option<Property>,
-    /// Whether the operator has accepted the loss of committed entries, by forcing a configuration
-    /// on a server that lacked the newest log.
-    may_lose_entries: bool,
-}
-
-impl Goal {
-    /// Returns the violations, except for an accepted loss of entries and its consequences.
-    fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
-        // The violations are in order of time, so the filter meets a loss before its consequences.
-        // It remembers the indexes of the latest loss.
-        let mut lost: Option<RangeInclusive<Index>> = None;
-        world.violations().iter().filter(move |violation| {
-            if self.may_lose_entries
-                && let ViolationDetail::LostByForcedReconfiguration { first, last, .. } =
-                    &violation.detail
-            {
-                lost = Some(*first..=*last);
-                return false;
-            }
-            lost.as_ref()
-                .is_none_or(|lost| !is_explained_by_loss(violation, lost))
-        })
-    }
-
-    /// Returns `verdict` without a failure that an accepted loss explains. A survivor that knows a
-    /// lost entry to be committed refuses to overwrite it, and so never follows the new leader.
-    fn liveness(self, verdict: &LivenessVerdict, world: &ScenarioWorld) -> LivenessVerdict {
-        let mut verdict = verdict.clone();
-        if self.may_lose_entries && !verdict.holds() && has_commit_conflict(world, &verdict.quorum)
-        {
-            verdict.guaranteed = false;
-            verdict.results.clear();
-        }
-        verdict
-    }
-
-    fn has_failed(self, world: &ScenarioWorld) -> bool {
-        self.violations(world).any(|violation| {
-            self.target
-                .is_none_or(|target| violation.property == target)
-        })
-    }
-}
-
-/// Returns whether the accepted loss of the entries at `lost` explains `violation`.
-///
-/// The servers must still agree on all other entries, but clients may miss writes that were
-/// acknowledged. A survivor that had committed the lost entries may still apply them, take a
-/// snapshot of them, or replace them with the leader's snapshot.
-fn is_explained_by_loss(violation: &Violation, lost: &RangeInclusive<Index>) -> bool {
-    match &violation.detail {
-        ViolationDetail::CommittedRemoved { index, .. }
-        | ViolationDetail::AppliedDifferently { index, .. }
-        // The response to a lost command may arrive after the loss.
-        | ViolationDetail::AcknowledgedButNotApplied { index, .. } => lost.contains(index),
-        ViolationDetail::SnapshotWrong {
-            last,
-            fault: SnapshotFault::LastEntry,
-            ..
-        } => lost.contains(&last.index),
-        _ => matches!(
-            violation.property,
-            Property::Linearizability | Property::RealTimeOrder
-        ),
-    }
-}
-
-/// Returns whether one of `servers` has committed an entry that the log of another contradicts.
-fn has_commit_conflict(world: &ScenarioWorld, servers: &[ServerId]) -> bool {
-    let hosts = || servers.iter().filter_map(|&id| world.host(id));
-    hosts().any(|holder| {
-        let index = holder.committed();
-        let Some(term) = holder.node().log().term_at(index) else {
-            return false;
-        };
-        hosts().map(|other| other.node().log()).any(|log| {
-            // A shorter log contradicts the entry if it already ends in a later term.
-            let ends_later = log.last().index < index && log.last().term > term;
-            ends_later || log.term_at(index).is_some_and(|other| other != term)
-        })
-    })
-}
-
 /// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
 /// until its end time.
 pub fn run_scenario(scenario: Arc<Scenario>, seed: u64) -> SwarmResult {
@@ -353,11 +265,11 @@ pub fn run_scenario_until(
         target,
         may_lose_entries: false,
     };
-    finish(world, until, goal)
+    run_to_end(world, until, goal)
 }
 
 /// Runs `world` to the end of its scenario, which is at `until` unless it has a recovery phase.
-fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
+fn run_to_end(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
     let mut recovery = RecoveryMonitor::default();
     let mut recovery_skipped = false;
     while world.events() < MAX_EVENTS && !goal.has_failed(&world) {
@@ -380,7 +292,11 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
         recovery.observe(&world);
         // A later step may inject a lasting fault, which restarts the check.
         let is_final = |verdict: &LivenessVerdict| !verdict.holds() || !world.has_scheduled_step();
-        if recovery.verdict().is_some_and(is_final) || (is_late && !recovery.is_pending()) {
+        if recovery.verdict().is_some_and(is_final) {
+            break;
+        }
+        // Only a pending check of recovery keeps the run going past its end time.
+        if is_late && !recovery.is_pending() {
             break;
         }
     }
@@ -428,7 +344,7 @@ at 610ms force members 1 2 3 on 2
                 target: Some(target),
                 may_lose_entries,
             };
-            finish(world, scenario.until, goal).violations
+            run_to_end(world, scenario.until, goal).violations
         };
 
         assert!(

@@ -17,7 +17,6 @@ use super::rng::SwarmRng;
 /// then.
 const MAX_DELAY_US: u64 = 800_000;
 
-/// A kind of recovery phase.
 #[derive(Clone, Copy)]
 enum Plan {
     /// Heals a quorum. The other servers keep their faults.
@@ -53,7 +52,6 @@ enum Directions {
     Both,
 }
 
-/// The way in which a server is lost.
 #[derive(Clone, Copy)]
 enum Loss {
     Crashed,

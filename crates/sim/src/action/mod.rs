@@ -14,14 +14,15 @@
 
 mod attack;
 mod fault;
-
-use std::fmt;
+mod selector;
+mod skip;
 
 pub use attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
 pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, Stall, SurvivingWrites, Topology};
-use raftworks_core::{
-    ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
-};
+use raftworks_core::ServerId;
+pub use selector::Selector;
+pub(crate) use skip::require_change;
+pub use skip::{AdminRefusal, FailedPrecondition, SkipReason};
 
 use crate::kv::{ClientId, ReadMode};
 use crate::message::MessageId;
@@ -92,8 +93,8 @@ pub enum Action {
         /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// Sends a write exactly once. The client neither times out nor follows a redirect: it waits for
-    /// the result, and abandons the write if the server refuses it.
+    /// Sends a write exactly once. The client neither times out nor follows a redirect: it waits
+    /// for the result, and abandons the write if the server refuses it.
     WriteOnce {
         /// The sender, which must be idle and [manual](crate::World::is_manual_client). The next
         /// unused ID creates a client.
@@ -418,61 +419,6 @@ impl MemberChange {
     }
 }
 
-/// A set of servers, described by ID, role or state and resolved when an action runs.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Selector {
-    /// The server with this ID.
-    Server(ServerId),
-    /// The leader. If several servers are up and consider themselves leader, the one with the
-    /// highest term.
-    Leader,
-    /// The lowest-numbered server that is up and is not a leader.
-    Follower,
-    /// All servers that are up and are not leaders.
-    Followers,
-    /// All crashed servers.
-    Down,
-    /// All servers.
-    All,
-    /// All servers that are up.
-    Up,
-    /// All paused servers.
-    Paused,
-    /// All candidates and pre-candidates that are up.
-    Candidates,
-    /// The voters in the leader's configuration or, if there is no leader, in the latest
-    /// configuration on any server.
-    Voters,
-    /// The learners in the configuration used by [`Selector::Voters`].
-    Learners,
-    /// A minimal majority of the voters. Prefers the leader, then servers that are up, then lower
-    /// IDs.
-    Majority,
-    /// The voters that are not in [`Selector::Majority`].
-    Minority,
-    /// The server with the most up-to-date log (§5.4.1) among those that are up. The lowest ID wins
-    /// a tie.
-    Newest,
-    /// The server with the least up-to-date log among those that are up.
-    Oldest,
-    /// The servers that have an entry at this index, in the log or compacted into a snapshot.
-    With(Index),
-    /// The servers whose logs end before this index.
-    Without(Index),
-    /// In a partition, the servers that no group selects explicitly.
-    Rest,
-    /// The servers that the scenario bound to this name.
-    Named(String),
-    /// The union of several selectors.
-    Several(Vec<Selector>),
-}
-
-impl From<ServerId> for Selector {
-    fn from(id: ServerId) -> Selector {
-        Selector::Server(id)
-    }
-}
-
 /// The origin of an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Author {
@@ -482,94 +428,4 @@ pub enum Author {
     User,
     /// The simulated operator that completes an [`Action::AddServer`].
     Operator,
-}
-
-/// An unmet precondition that prevents an action from being performed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FailedPrecondition {
-    /// The server is down.
-    Down(ServerId),
-    /// The server is paused.
-    Paused(ServerId),
-    /// The server is the leader, so it has no election timeout.
-    IsLeader(ServerId),
-    /// The server is not eligible to become leader, so it does not start elections.
-    MayNotLead(ServerId),
-    /// The server promised not to campaign during the leader's lease.
-    LeaseActive(ServerId),
-    /// The server has applied no entries since its last snapshot.
-    NothingApplied(ServerId),
-    /// The action names a link from this server to itself.
-    SelfLink(ServerId),
-    /// No set of servers could be healed so that progress is guaranteed.
-    NoViableQuorum,
-    /// The server's disk has no backup.
-    NoBackup(ServerId),
-    /// The user's client has no request to resend or abandon.
-    NoRequest,
-    /// The client is waiting for a response, has a workload of its own, or cannot be created yet.
-    ClientUnavailable(ClientId),
-    /// No matching message has been captured, is in flight or is being held.
-    NoSuchMessage,
-    /// There are already this many servers, which is the simulator's limit.
-    ServerLimit(u64),
-    /// The implementation lacks the feature that the action needs.
-    Unsupported,
-}
-
-/// The reason why an action was skipped. A skipped action is recorded as an event but has no
-/// effect.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum SkipReason {
-    /// The selector currently matches no server.
-    NoMatch(Selector),
-    /// The selector matches several servers, but the action needs exactly one.
-    Ambiguous(Selector),
-    /// No server has this ID.
-    NoSuchServer(ServerId),
-    /// No message with this ID is in flight.
-    NoSuchMessage(MessageId),
-    /// The action would change nothing, such as crashing a server that is already down.
-    NothingToDo,
-    /// A precondition of the action does not hold.
-    NotPossible(FailedPrecondition),
-    /// The server's disk is corrupt.
-    CorruptDisk(ServerId),
-    /// The client has too many pending requests.
-    ClientBusy,
-    /// The server refused the request.
-    Refused(AdminRefusal),
-}
-
-/// The reason why an administrative request was refused.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum AdminRefusal {
-    /// The server refused to transfer leadership.
-    Transfer(TransferRefusal),
-    /// The server refused the membership change.
-    Change(ChangeRefusal),
-    /// The requested members do not form a valid configuration.
-    Members(ConfigurationError),
-    /// The requested settings are invalid.
-    Settings(ConfigError),
-}
-
-impl fmt::Display for AdminRefusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            AdminRefusal::Transfer(refusal) => refusal.fmt(f),
-            AdminRefusal::Change(refusal) => refusal.fmt(f),
-            AdminRefusal::Members(error) => error.fmt(f),
-            AdminRefusal::Settings(error) => error.fmt(f),
-        }
-    }
-}
-
-/// Returns an error unless an action has `changed` something.
-pub(crate) fn require_change(changed: bool) -> Result<(), SkipReason> {
-    if changed {
-        Ok(())
-    } else {
-        Err(SkipReason::NothingToDo)
-    }
 }

@@ -3,20 +3,25 @@
 //! A client sends each request to the server it believes to be the leader, follows redirects, and
 //! retries on another server after a timeout.
 //!
+//! - `setup`: the kinds of client and their settings.
+//! - `manual`: the requests and commands that come from actions.
 //! - `workload`: the random choice of operations and keys.
 //! - `requests`: sending requests, following redirects, timing out and retrying.
 //! - `routing`: requests that follow the leader of one side of a partition instead.
 
+mod manual;
 mod requests;
 mod routing;
+mod setup;
 pub(crate) mod workload;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-pub(crate) use requests::{ClientDriver, create_clients, load_client, manual_client};
+pub(crate) use requests::ClientDriver;
 pub(crate) use routing::Route;
+pub(crate) use setup::{create_clients, load_client, manual_client};
 
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
@@ -25,7 +30,7 @@ use crate::settings::ClientSettings;
 /// Maximum number of writes that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 
-/// A client that backs off after a refusal waits for its request timeout divided by this.
+/// A client that backs off after a refusal waits at most its request timeout divided by this.
 const BACKOFF_DIVISOR: u64 = 4;
 
 /// A client operation that is queued or in flight, with its retry state.
@@ -82,6 +87,20 @@ impl PendingOperation {
     /// Returns the time at which the client next sends the request or gives it up.
     pub fn wakes_at(&self) -> Option<Time> {
         self.wakes_at
+    }
+
+    fn restart_timeout(&mut self, now: Time, timeout_us: u64) {
+        if self.is_single_attempt {
+            return;
+        }
+        let timeout_at = now.after_us(timeout_us);
+        self.wakes_at = Some(self.abandon_at.map_or(timeout_at, |at| at.min(timeout_at)));
+    }
+
+    fn back_off(&mut self, now: Time, timeout_us: u64) {
+        let retry_at = now.after_us(timeout_us / BACKOFF_DIVISOR);
+        self.refused = true;
+        self.wakes_at = Some(self.wakes_at.map_or(retry_at, |at| at.min(retry_at)));
     }
 }
 
@@ -170,7 +189,8 @@ impl Client {
         !self.keys.is_empty()
     }
 
-    /// Returns whether a partition confines the client to the side of its [leader](Self::leader_hint).
+    /// Returns whether a partition confines the client to the side of its
+    /// [leader](Self::leader_hint).
     pub fn stays_on_side(&self) -> bool {
         self.stays_on_side
     }

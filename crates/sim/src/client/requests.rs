@@ -1,16 +1,13 @@
-//! Client behavior: sending requests, following redirects, timing out, retrying and giving up.
-//!
-//! Client 0 belongs to the user and is driven by actions. The other clients generate their
-//! workloads automatically.
+//! The life of a client's operation: sending requests, following redirects, timing out, retrying
+//! and giving up.
 
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::action::Action;
 use crate::client::routing::Route;
 use crate::client::workload::{NextOperation, OperationSampler, unique_value};
-use crate::client::{BACKOFF_DIVISOR, Client, MAX_QUEUED_WRITES, PendingOperation};
+use crate::client::{Client, PendingOperation};
 use crate::context::Context;
 use crate::event::{Effect, EventKind};
 use crate::external::Capabilities;
@@ -21,73 +18,10 @@ use crate::kv::{
 use crate::message::{Address, Packet};
 use crate::net::Network;
 use crate::observer::Observer;
-use crate::rng::{DelayDistribution, KeyedRng, Purpose};
-use crate::settings::ClientSettings;
+use crate::rng::{KeyedRng, Purpose};
 
 /// The number of consecutive redirects that a client follows before it backs off.
 const MAX_REDIRECTS: u32 = 4;
-
-/// The request timeout of the user's client.
-const USER_TIMEOUT_US: u64 = 400_000;
-
-/// The time between two writes of the steady load.
-const LOAD_INTERVAL_US: u64 = 20_000;
-
-/// The number of unanswered writes at which the steady load skips the next one.
-const MAX_PENDING_LOAD: u32 = 8;
-
-/// The key that the steady load writes. It is a key of its own, so that the user reads back what
-/// they wrote.
-const LOAD_KEY: &str = "load";
-
-/// Creates the user's client, followed by the scenario's automatic clients.
-pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<Client> {
-    let automatic = settings.iter().zip(1_u32..).map(|(settings, number)| {
-        let mut client = Client::new(number, *settings, true);
-        client.next_operation_at = Some(next_start_time(rng, &client, Time(settings.start_us)));
-        client.update_wake_time();
-        client
-    });
-    let user = manual_client(ClientId::USER);
-    std::iter::once(user).chain(automatic).collect()
-}
-
-/// Creates a client that sends only the requests that actions submit.
-pub(crate) fn manual_client(id: ClientId) -> Client {
-    let settings = ClientSettings {
-        think_time: DelayDistribution::exactly(0),
-        timeout_us: USER_TIMEOUT_US,
-        ..ClientSettings::default()
-    };
-    Client::new(id.0, settings, false)
-}
-
-/// Creates the client of [`Action::Load`], which has not started yet.
-pub(crate) fn load_client(id: ClientId) -> Client {
-    let settings = ClientSettings {
-        think_time: DelayDistribution::exactly(LOAD_INTERVAL_US),
-        open_loop_limit: Some(MAX_PENDING_LOAD),
-        keys: 1,
-        ..ClientSettings::default()
-    };
-    Client {
-        keys: Arc::new([LOAD_KEY.into()]),
-        stays_on_side: true,
-        ..Client::new(id.0, settings, false)
-    }
-}
-
-/// Returns the start time of a client's next operation, after a random think time.
-pub(super) fn next_start_time(rng: KeyedRng, client: &Client, now: Time) -> Time {
-    let key = [u64::from(client.id.0), client.sequence, client.skipped, 0];
-    let think_time = client.settings.think_time;
-    now.after_us(rng.between(
-        Purpose::ThinkTime,
-        key,
-        think_time.min_us,
-        think_time.max_us,
-    ))
-}
 
 /// Runs one client for the duration of an event.
 pub(crate) struct ClientDriver<'a> {
@@ -121,7 +55,6 @@ impl ClientDriver<'_> {
         self.client.update_wake_time();
     }
 
-    /// Retries a request on the next server, or abandons it if the client may not retry.
     fn on_request_timeout(&mut self, operation_index: usize) {
         let now = self.cx.now;
         let servers = self.hosts.len() as u64;
@@ -200,146 +133,6 @@ impl ClientDriver<'_> {
         self.start_operation(operation);
     }
 
-    /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
-    /// client's queue is full.
-    pub(crate) fn submit_user_request(&mut self, action: &Action, to: Option<ServerId>) -> bool {
-        if self.client.queued.len() >= MAX_QUEUED_WRITES {
-            return false;
-        }
-        let Some((key, requested)) = self.requested_operation(action) else {
-            return false;
-        };
-
-        let client = &mut *self.client;
-        client.sequence += 1;
-        let sequence = client.sequence;
-        // The servers must keep the results of the routed requests that this one overlaps.
-        let first_pending = client
-            .in_flight
-            .iter()
-            .chain(&client.queued)
-            .find(|operation| operation.route.is_some())
-            .map_or(sequence, |operation| operation.invocation.sequence());
-        let invocation =
-            build_invocation(client.id, sequence, first_pending, key.into(), requested);
-
-        let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
-        if client.blocking_operation().is_none() {
-            self.start_operation(operation);
-        } else {
-            client.queued.push_back(operation);
-        }
-        true
-    }
-
-    fn requested_operation<'a>(&self, action: &'a Action) -> Option<(&'a str, KeyOperation)> {
-        match action {
-            Action::Write { key, value, .. } => {
-                let value = value.as_str().into();
-                let kind = CommandKind::Set { value };
-                Some((key.as_str(), KeyOperation::Write(kind)))
-            }
-            Action::CompareAndSet {
-                key,
-                expected,
-                value,
-                ..
-            } => {
-                let expected = expected.as_deref().map(Arc::from);
-                let value = value.as_str().into();
-                let kind = CommandKind::CompareAndSet { expected, value };
-                Some((key.as_str(), KeyOperation::Write(kind)))
-            }
-            Action::Read { key, mode, .. } => {
-                let mode = self.supported_read_mode(*mode);
-                Some((key.as_str(), KeyOperation::Read(mode)))
-            }
-            _ => None,
-        }
-    }
-
-    /// Sends a write from an idle client, which will neither time out nor retry.
-    pub(crate) fn write_once(&mut self, key: &str, value: &str, to: ServerId) {
-        let value = value.into();
-        self.send_once(key, KeyOperation::Write(CommandKind::Set { value }), to);
-    }
-
-    /// Sends a read from an idle client, which will neither time out nor retry.
-    pub(crate) fn read_once(&mut self, key: &str, mode: ReadMode, to: ServerId) {
-        self.send_once(key, KeyOperation::Read(self.supported_read_mode(mode)), to);
-    }
-
-    fn send_once(&mut self, key: &str, operation: KeyOperation, to: ServerId) {
-        let client = &mut *self.client;
-        debug_assert!(client.in_flight.is_empty());
-
-        client.sequence += 1;
-        let sequence = client.sequence;
-        let invocation = build_invocation(client.id, sequence, sequence, key.into(), operation);
-        self.start_operation(PendingOperation {
-            is_single_attempt: true,
-            ..PendingOperation::new(invocation, to)
-        });
-    }
-
-    /// Keeps the pending and queued requests of a manual client from reaching any server but the
-    /// one that it contacted last. Returns `false` if no request is pending.
-    pub(crate) fn stop_retrying(&mut self) -> bool {
-        let client = &mut *self.client;
-        let is_unrouted = |operation: &PendingOperation| operation.route.is_none();
-        let Some(operation_index) = client.in_flight.iter().position(is_unrouted) else {
-            return false;
-        };
-        let PendingOperation {
-            target, refused, ..
-        } = client.in_flight[operation_index];
-
-        client.leader_hint = target;
-        for operation in client.in_flight.iter_mut().chain(&mut client.queued) {
-            if is_unrouted(operation) {
-                operation.is_single_attempt = true;
-                operation.wakes_at = None;
-            }
-        }
-        client.update_wake_time();
-
-        // No further response will come to an attempt that has been refused.
-        if refused {
-            self.abandon_operation(operation_index);
-        }
-        true
-    }
-
-    /// Starts or stops generating operations. Those in flight continue.
-    pub(crate) fn set_generating(&mut self, is_on: bool) {
-        self.client.automatic = is_on;
-        self.client.next_operation_at = is_on.then_some(self.cx.now);
-        self.client.update_wake_time();
-    }
-
-    /// Resends the last request of the user's client. Returns `false` if there is none.
-    pub(crate) fn resend_user_request(&mut self, to: Option<ServerId>) -> bool {
-        let client = &*self.client;
-        let Some(request) = client.last_request.clone() else {
-            return false;
-        };
-        let to = to.unwrap_or(client.leader_hint);
-        self.resend_request(request, to);
-        true
-    }
-
-    /// Abandons the pending operation of a manual client. Returns `false` if there is none.
-    pub(crate) fn abandon_user_request(&mut self) -> bool {
-        let has_pending = !self.client.in_flight.is_empty();
-        if has_pending {
-            self.abandon_operation(0);
-            self.client.update_wake_time();
-        }
-        has_pending
-    }
-
-    /// Numbers an operation, puts it in flight and makes its first attempt. A routed request may
-    /// have to wait for a leader instead.
     pub(super) fn start_operation(&mut self, mut operation: PendingOperation) {
         let now = self.cx.now;
         let to = operation.target;
@@ -372,7 +165,6 @@ impl ClientDriver<'_> {
         self.send_request(operation_index, to);
     }
 
-    /// Makes one attempt at an operation, and restarts its timeout if it has one.
     pub(super) fn send_request(&mut self, operation_index: usize, to: ServerId) {
         let client = &mut *self.client;
         let settings = client.settings;
@@ -382,13 +174,7 @@ impl ClientDriver<'_> {
         operation.target = to;
         operation.attempts += 1;
         operation.refused = false;
-        if !operation.is_single_attempt {
-            let timeout_at = self.cx.now.after_us(settings.timeout_us);
-            let wake_at = operation
-                .abandon_at
-                .map_or(timeout_at, |at| at.min(timeout_at));
-            operation.wakes_at = Some(wake_at);
-        }
+        operation.restart_timeout(self.cx.now, settings.timeout_us);
 
         let attempt = operation.attempts;
         let request = Request {
@@ -405,16 +191,13 @@ impl ClientDriver<'_> {
             && sampler_for(client, sequence, self.cx.rng).sends_twice(&settings, attempt);
         let duplicate = sends_twice.then(|| request.clone());
 
-        let from = Address::Client(client.id);
-        let packet = Packet::Request(request);
-        self.network
-            .send_packet(self.cx, self.hosts, from, Address::Server(to), packet);
+        self.transmit(request, to);
         if let Some(request) = duplicate {
             self.resend_request(request, to);
         }
     }
 
-    fn resend_request(&mut self, request: Request, to: ServerId) {
+    pub(super) fn resend_request(&mut self, request: Request, to: ServerId) {
         let client = request.client;
         let sequence = request.invocation.sequence();
         self.cx.event.effects.push(Effect::Resent {
@@ -422,8 +205,12 @@ impl ClientDriver<'_> {
             sequence,
             to,
         });
+        self.transmit(request, to);
+    }
 
-        let from = Address::Client(client);
+    #[inline]
+    fn transmit(&mut self, request: Request, to: ServerId) {
+        let from = Address::Client(request.client);
         let packet = Packet::Request(request);
         self.network
             .send_packet(self.cx, self.hosts, from, Address::Server(to), packet);
@@ -463,10 +250,7 @@ impl ClientDriver<'_> {
             }
             // There is no stable leader, or the server is busy. Back off, then try another server.
             ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
-                let retry_at = now.after_us(client.settings.timeout_us / BACKOFF_DIVISOR);
-                operation.refused = true;
-                operation.wakes_at =
-                    Some(operation.wakes_at.map_or(retry_at, |at| at.min(retry_at)));
+                operation.back_off(now, client.settings.timeout_us);
                 client.update_wake_time();
             }
         }
@@ -507,7 +291,7 @@ impl ClientDriver<'_> {
     /// Returns `mode`, or the closest mode that the external implementation supports.
     ///
     /// The client must make this choice, because a read through the log is part of its session.
-    fn supported_read_mode(&self, mode: ReadMode) -> ReadMode {
+    pub(super) fn supported_read_mode(&self, mode: ReadMode) -> ReadMode {
         let Some(capabilities) = self.capabilities else {
             return mode;
         };
@@ -541,6 +325,18 @@ impl ClientDriver<'_> {
         }
         self.client.update_wake_time();
     }
+}
+
+/// Returns the start time of a client's next operation, after a random think time.
+pub(super) fn next_start_time(rng: KeyedRng, client: &Client, now: Time) -> Time {
+    let key = [u64::from(client.id.0), client.sequence, client.skipped, 0];
+    let think_time = client.settings.think_time;
+    now.after_us(rng.between(
+        Purpose::ThinkTime,
+        key,
+        think_time.min_us,
+        think_time.max_us,
+    ))
 }
 
 fn sampler_for(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSampler {

@@ -195,7 +195,8 @@ impl Client {
 impl Host {
     /// Returns whether the server has accepted a client's request, and still owes the result.
     pub fn is_serving(&self, client: ClientId, sequence: u64) -> bool {
-        // A command stays pending after its entry has been overwritten, until that index is applied.
+        // A command stays pending after its entry has been overwritten, until that index is
+        // applied.
         let is_in_log = |index| {
             let command = self.node().log().get(index).and_then(Entry::command);
             command

@@ -8,7 +8,7 @@ use crate::rng::Purpose;
 use crate::settings::Rule;
 
 impl Driver<'_> {
-    /// Injects or clears a disk fault. Returns whether that changed anything.
+    /// Returns whether the fault changed anything. A truncation always counts as a change.
     pub(crate) fn disk_fault(&mut self, fault: DiskFault) -> bool {
         let disk = &mut self.hosts[self.index].disk;
         let before = fault_state(disk);
@@ -154,7 +154,6 @@ impl Driver<'_> {
         true
     }
 
-    /// Crashes the server and replaces its disk with the backup. Returns `false` if there is none.
     pub(crate) fn roll_back(&mut self) -> bool {
         let Some(backup) = self.hosts[self.index].backup.clone() else {
             return false;
@@ -175,7 +174,6 @@ impl Driver<'_> {
     }
 }
 
-/// Returns the faults of `disk`, for comparing them before and after an injection.
 fn fault_state(disk: &Disk) -> impl PartialEq + use<> {
     (
         disk.state(),

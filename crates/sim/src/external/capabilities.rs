@@ -6,10 +6,11 @@ use crate::action::{Action, DiskFault, Fault, MemberChange};
 use crate::settings::{ClusterSettings, MemberSettings, Setting};
 use crate::{Protection, Rules};
 
-/// The largest cluster that a library may require.
+/// The largest cluster that a library may require. [`Capabilities::invalid_number`] quotes it.
 const MAX_DECLARED_SERVERS: u64 = 15;
 
 /// The largest allowed ratio of the longest election timeout to the shortest.
+/// [`Capabilities::invalid_number`] quotes it.
 const MAX_TIMEOUT_RATIO: u64 = 100;
 
 /// The features of an implementation and its adapter. Start from [`Capabilities::NONE`], so that
@@ -90,8 +91,8 @@ pub struct Capabilities {
 
 /// The timeouts that a library uses in every run, in microseconds.
 ///
-/// Scenarios keep their usual times. The harness instead speeds up or slows down the library's clock,
-/// so that its shortest election timeout lasts as long as the scenario's.
+/// Scenarios keep their usual times. The harness instead speeds up or slows down the library's
+/// clock, so that its shortest election timeout lasts as long as the scenario's.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Timeouts {
@@ -101,6 +102,15 @@ pub struct Timeouts {
     pub election_max_us: u64,
     /// The interval between a leader's heartbeats.
     pub heartbeat_us: u64,
+}
+
+impl Timeouts {
+    fn is_valid(&self) -> bool {
+        let is_ordered = 0 < self.heartbeat_us
+            && self.heartbeat_us < self.election_min_us
+            && self.election_min_us <= self.election_max_us;
+        is_ordered && self.election_max_us / MAX_TIMEOUT_RATIO <= self.election_min_us
+    }
 }
 
 /// The time at which a membership change takes effect on a server.
@@ -230,13 +240,15 @@ impl Capabilities {
 
     /// Returns whether a cluster may have this number of servers.
     pub fn supports_size(&self, servers: u64) -> bool {
-        self.cluster_sizes
-            .is_none_or(|[min, max]| (min..=max).contains(&servers))
-            && (servers % 2 == 1 || !self.odd_sizes)
+        let is_in_range = self
+            .cluster_sizes
+            .is_none_or(|[min, max]| (min..=max).contains(&servers));
+        let has_right_parity = !self.odd_sizes || servers % 2 == 1;
+        is_in_range && has_right_parity
     }
 
-    /// Returns the number by which latencies are divided: the library's shortest election timeout in
-    /// whole seconds, and at least 1.
+    /// Returns the number by which latencies are divided: the library's shortest election timeout
+    /// in whole seconds, and at least 1.
     ///
     /// Long timeouts make the library's clock run fast. At the usual latencies, its shorter timers,
     /// such as a candidate's, would then expire before any reply arrives.
@@ -262,15 +274,7 @@ impl Capabilities {
             return Some("`commit_quorum` must have a size of at least 1");
         }
 
-        let Timeouts {
-            election_min_us,
-            election_max_us,
-            heartbeat_us,
-        } = self.timeouts?;
-        let is_ordered = 0 < heartbeat_us
-            && heartbeat_us < election_min_us
-            && election_min_us <= election_max_us;
-        if !is_ordered || election_max_us / MAX_TIMEOUT_RATIO > election_min_us {
+        if self.timeouts.is_some_and(|timeouts| !timeouts.is_valid()) {
             return Some(
                 "`timeouts` must have 0 < heartbeat_us < election_min_us <= election_max_us <= 100 * election_min_us",
             );

@@ -119,7 +119,7 @@ impl Tape {
         }
     }
 
-    /// Passes `input` to `node`, or starts a node if either is missing. An error leaves no node.
+    /// An error leaves `node` empty.
     fn run(
         &self,
         node: &mut Option<Box<dyn Node>>,

@@ -62,6 +62,20 @@ impl CoreNode {
             .iter()
             .any(|follower| follower.id() == id && follower.catch_up().done)
     }
+
+    /// Returns the snapshot being received, and the number of bytes received.
+    pub fn partial_snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
+        self.server.incoming_snapshot()
+    }
+
+    /// Returns the snapshot being sent to `follower`, and the number of bytes acknowledged.
+    pub fn outgoing_snapshot(&self, follower: ServerId) -> Option<(&Arc<Snapshot>, u64)> {
+        self.server
+            .followers()
+            .iter()
+            .find(|progress| progress.id() == follower)?
+            .snapshot()
+    }
 }
 
 /// An input to a [`CoreNode`].
@@ -129,6 +143,17 @@ pub enum NodeReply {
     Refused(AdminRefusal),
 }
 
+impl NodeReply {
+    #[inline]
+    fn accepted_if(is_accepted: bool) -> NodeReply {
+        if is_accepted {
+            NodeReply::Accepted
+        } else {
+            NodeReply::Ignored
+        }
+    }
+}
+
 /// Inputs and outputs, used by the simulator to run the node.
 impl CoreNode {
     /// Starts a node from its persistent state. `initial` is the configuration to use if neither
@@ -159,50 +184,48 @@ impl CoreNode {
         self.latest = self.latest.max(now);
 
         let server = &mut self.server;
-        let accepted = match input {
+        match input {
             NodeInput::Timer => {
                 server.advance(now);
-                true
+                NodeReply::Accepted
             }
-            NodeInput::Message(message) => server.receive(now, message).is_ok(),
-            NodeInput::Written(write) => server.written(now, write).is_ok(),
-            NodeInput::WrittenUpTo(write) => server.written_up_to(now, write).is_ok(),
-            NodeInput::Propose(command) => {
-                return match server.propose(now, command) {
-                    Ok(position) => NodeReply::Proposed(position),
-                    Err(error) => NodeReply::Denied(RequestRefusal::Write(error.reason)),
-                };
+            NodeInput::Message(message) => {
+                NodeReply::accepted_if(server.receive(now, message).is_ok())
             }
-            NodeInput::Read(kind) => {
-                return match server.read(now, kind) {
-                    Ok(read) => NodeReply::ReadStarted(read),
-                    Err(refusal) => NodeReply::Denied(RequestRefusal::Read(refusal)),
-                };
+            NodeInput::Written(write) => NodeReply::accepted_if(server.written(now, write).is_ok()),
+            NodeInput::WrittenUpTo(write) => {
+                NodeReply::accepted_if(server.written_up_to(now, write).is_ok())
             }
-            NodeInput::TimeOut => server.time_out(now),
-            NodeInput::Campaign => server.campaign(now),
+            NodeInput::Propose(command) => match server.propose(now, command) {
+                Ok(position) => NodeReply::Proposed(position),
+                Err(error) => NodeReply::Denied(RequestRefusal::Write(error.reason)),
+            },
+            NodeInput::Read(kind) => match server.read(now, kind) {
+                Ok(read) => NodeReply::ReadStarted(read),
+                Err(refusal) => NodeReply::Denied(RequestRefusal::Read(refusal)),
+            },
+            NodeInput::TimeOut => NodeReply::accepted_if(server.time_out(now)),
+            NodeInput::Campaign => NodeReply::accepted_if(server.campaign(now)),
             NodeInput::TransferLeadership(target) => {
-                return match server.transfer_leadership(now, target) {
+                match server.transfer_leadership(now, target) {
                     Ok(()) => NodeReply::Accepted,
                     Err(refusal) => NodeReply::Refused(AdminRefusal::Transfer(refusal)),
-                };
+                }
             }
-            NodeInput::ChangeMembership(change) => {
-                return match server.change_configuration(now, change) {
-                    Ok(_) => NodeReply::Accepted,
-                    Err(refusal) => NodeReply::Refused(AdminRefusal::Change(refusal)),
-                };
-            }
+            NodeInput::ChangeMembership(change) => match server.change_configuration(now, change) {
+                Ok(_) => NodeReply::Accepted,
+                Err(refusal) => NodeReply::Refused(AdminRefusal::Change(refusal)),
+            },
             NodeInput::Readmit(followers) => {
                 let mut readmitted = false;
                 for id in followers {
                     readmitted |= server.readmit(id);
                 }
-                readmitted
+                NodeReply::accepted_if(readmitted)
             }
             NodeInput::Compact { index, size_bytes } => {
                 let snapshot = server.snapshot_taken(index, size_bytes);
-                return snapshot.map_or(NodeReply::Ignored, NodeReply::Compacted);
+                snapshot.map_or(NodeReply::Ignored, NodeReply::Compacted)
             }
             NodeInput::DiscardUnwritten { first, writes } => {
                 let discarded = server.retract_from(first);
@@ -212,19 +235,15 @@ impl CoreNode {
                         let _ = server.written(now, write);
                     }
                 }
-                discarded
+                NodeReply::accepted_if(discarded)
             }
             NodeInput::ApplyUpTo(limit) => {
                 server.apply_up_to(limit);
-                true
+                NodeReply::Accepted
             }
-            NodeInput::SetConfig(config) => server.set_config(config).is_ok(),
-        };
-
-        if accepted {
-            NodeReply::Accepted
-        } else {
-            NodeReply::Ignored
+            NodeInput::SetConfig(config) => {
+                NodeReply::accepted_if(server.set_config(config).is_ok())
+            }
         }
     }
 
@@ -265,24 +284,11 @@ impl CoreNode {
     pub(crate) fn drain_notes(&mut self, notes: &mut Vec<(ServerId, Note)>) {
         let buffered = &mut self.server.observer_mut().notes;
         if notes.is_empty() {
+            // Swapping avoids copying the notes.
             std::mem::swap(notes, buffered);
         } else {
             notes.append(buffered);
         }
-    }
-
-    /// Returns the snapshot being received, and the number of bytes received.
-    pub fn partial_snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
-        self.server.incoming_snapshot()
-    }
-
-    /// Returns the snapshot being sent to `follower`, and the number of bytes acknowledged.
-    pub fn outgoing_snapshot(&self, follower: ServerId) -> Option<(&Arc<Snapshot>, u64)> {
-        self.server
-            .followers()
-            .iter()
-            .find(|progress| progress.id() == follower)?
-            .snapshot()
     }
 }
 

@@ -72,7 +72,6 @@ pub(crate) struct LogDelta {
     pub(crate) first: Option<Index>,
 }
 
-/// Whether a report has a new snapshot, and what became of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum SnapshotChange {
     #[default]
@@ -100,7 +99,8 @@ impl ExternalNode {
         self.io.inputs_event == event && self.io.follows_disorder
     }
 
-    /// Returns the numbers of the proposals that the node has neither applied nor rejected, in order.
+    /// Returns the numbers of the proposals that the node has neither applied nor rejected, in
+    /// order.
     pub fn unanswered_proposals(&self) -> impl Iterator<Item = u64> {
         self.io.proposals.keys().copied()
     }
@@ -173,19 +173,10 @@ impl ExternalNode {
     pub(crate) fn pending_reads(&self) -> usize {
         self.io.reads.len()
     }
+}
 
-    fn unapplied_commands(&self, last: Index) -> Vec<Index> {
-        let first = self.applied.max(self.log.base().index).next();
-        (first.0..=last.min(self.log.last().index).0)
-            .map(Index)
-            .filter(|&index| {
-                self.log
-                    .get(index)
-                    .is_some_and(|entry| entry.command().is_some())
-            })
-            .collect()
-    }
-
+/// Taking over reports.
+impl ExternalNode {
     /// Validates a node's report and copies it. Without a `status`, the previous one still holds.
     /// `servers` is the number of hosts.
     pub(crate) fn update(
@@ -243,7 +234,7 @@ impl ExternalNode {
         if let Some(membership) = &status.membership
             && status.membership != self.status.membership
         {
-            let reported = configuration(membership, servers)?;
+            let reported = validated_configuration(membership, servers)?;
             self.configuration = Arc::new(self.capabilities.commit_quorum.resize(&reported));
         }
 
@@ -306,6 +297,18 @@ impl ExternalNode {
         })
     }
 
+    fn unapplied_commands(&self, last: Index) -> Vec<Index> {
+        let first = self.applied.max(self.log.base().index).next();
+        (first.0..=last.min(self.log.last().index).0)
+            .map(Index)
+            .filter(|&index| {
+                self.log
+                    .get(index)
+                    .is_some_and(|entry| entry.command().is_some())
+            })
+            .collect()
+    }
+
     fn update_snapshot(&mut self, cluster: &ExternalCluster) -> Result<SnapshotChange, NodeError> {
         let last = Position {
             index: Index(self.status.snapshot_index),
@@ -346,7 +349,6 @@ impl ExternalNode {
         cluster: &ExternalCluster,
         servers: u64,
     ) -> Result<Option<Index>, NodeError> {
-        let base = self.log.base().index;
         let old_last = self.log.last().index;
         let reported_last = Index(self.status.last_index);
         let (first, entries) = match change {
@@ -354,23 +356,11 @@ impl ExternalNode {
             // Without new entries, the log can only have become shorter.
             None => (old_last.min(reported_last).next(), &[][..]),
         };
-
-        if first <= base || first > old_last.next() {
-            return Err(adapter_error(format!(
-                "reported a log change at index {first}, but its snapshot ends at index {base} and \
-                 its log at index {old_last}"
-            )));
-        }
-        let last = first.previous().plus(entries.len() as u64);
-        if last != reported_last {
-            return Err(adapter_error(format!(
-                "reported a `last_index` of {reported_last}, but entries up to index {last}"
-            )));
-        }
+        let last = self.check_log_change(first, entries.len())?;
 
         let mut first_changed = None;
         for (info, index) in entries.iter().zip((first.0..).map(Index)) {
-            let entry = entry(index, info, cluster, servers)?;
+            let entry = validated_entry(index, info, cluster, servers)?;
             // Entries that are reported again unchanged must not count as overwritten.
             if self.log.get(index) == Some(&entry) {
                 continue;
@@ -391,6 +381,26 @@ impl ExternalNode {
         Ok(first_changed)
     }
 
+    fn check_log_change(&self, first: Index, count: usize) -> Result<Index, NodeError> {
+        let base = self.log.base().index;
+        let old_last = self.log.last().index;
+        if first <= base || first > old_last.next() {
+            return Err(adapter_error(format!(
+                "reported a log change at index {first}, but its snapshot ends at index {base} and \
+                 its log at index {old_last}"
+            )));
+        }
+
+        let reported_last = Index(self.status.last_index);
+        let last = first.previous().plus(count as u64);
+        if last != reported_last {
+            return Err(adapter_error(format!(
+                "reported a `last_index` of {reported_last}, but entries up to index {last}"
+            )));
+        }
+        Ok(last)
+    }
+
     fn truncate_from(&mut self, first: Index) {
         if first <= self.log.last().index {
             self.log.truncate_from(first);
@@ -409,7 +419,7 @@ impl ExternalNode {
     }
 }
 
-fn entry(
+fn validated_entry(
     index: Index,
     info: &EntryInfo,
     cluster: &ExternalCluster,
@@ -423,7 +433,7 @@ fn entry(
         EntryKind::Noop => Payload::Noop,
         EntryKind::Command(number) => Payload::Command(cluster.command(*number)?.clone()),
         EntryKind::Membership(Some(members)) => {
-            Payload::Configuration(Arc::new(configuration(members, servers)?))
+            Payload::Configuration(Arc::new(validated_configuration(members, servers)?))
         }
         EntryKind::Membership(None)
             if cluster.capabilities.membership == MembershipModel::OnAppend =>
@@ -444,7 +454,10 @@ fn entry(
     })
 }
 
-fn configuration(membership: &Membership, servers: u64) -> Result<Configuration, NodeError> {
+fn validated_configuration(
+    membership: &Membership,
+    servers: u64,
+) -> Result<Configuration, NodeError> {
     let voters = distinct_server_ids(&membership.voters, servers)?;
     let outgoing = distinct_server_ids(&membership.outgoing_voters, servers)?;
     let mut learners = distinct_server_ids(&membership.learners, servers)?;

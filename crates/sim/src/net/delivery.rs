@@ -123,6 +123,8 @@ impl Network {
         // backlog without a fault is a message storm, which aborts the run.
         link.in_flight += 1;
         let messages = link.in_flight;
+
+        // A paused receiver counts as a fault, but only once its backlog needs to be bounded.
         let faulty =
             !link.fast_path || (messages > link::DEFAULT_CAPACITY && is_paused(hosts, id.to));
         if messages > link::STORM_THRESHOLD && !faulty {
@@ -197,8 +199,8 @@ impl Network {
         [endpoints, kind, id.term.0, u64::from(id.number)]
     }
 
-    /// Buffers an arriving message if its receiver is paused or slow, or if it has overtaken another
-    /// on an ordered connection. Returns whether it did, in which case no event occurs.
+    /// Buffers an arriving message if its receiver is paused or slow, or if it has overtaken
+    /// another on an ordered connection. Returns whether it did, in which case no event occurs.
     #[inline]
     pub(crate) fn postpone_delivery(
         &mut self,
@@ -237,7 +239,11 @@ impl Network {
         if host.slow_us == 0 || message.was_queued {
             return false;
         }
+        self.queue_at_slow_server(cx, host, slot)
+    }
 
+    /// Returns whether the message was queued, which it is unless the server rejects it.
+    fn queue_at_slow_server(&mut self, cx: &Context, host: &mut Host, slot: u32) -> bool {
         // A slow server verifies a message before queuing it, and so spends no time on one that it
         // rejects. `receive` then verifies that message again, and records its loss.
         let rejection = self.verify_arrival(cx, slot);
@@ -255,7 +261,8 @@ impl Network {
         true
     }
 
-    /// Returns a time after all earlier messages on an ordered connection, if any is still in flight.
+    /// Returns a time after all earlier messages on an ordered connection, if any is still in
+    /// flight.
     #[cold]
     fn time_in_order(&self, cx: &Context, slot: u32) -> Option<Time> {
         let message = self.queue.get(slot)?;
@@ -267,7 +274,7 @@ impl Network {
             if let Some(other) = self.queue.get(other_slot)
                 && (other.id.from, other.id.to) == (message.id.from, message.id.to)
                 && other.outcome == DeliveryOutcome::Arrives
-                && ordered_sequence(&other.packet).is_some_and(|other| other < sequence)
+                && ordered_sequence(&other.packet).is_some_and(|number| number < sequence)
             {
                 latest = latest.max(due);
                 count += 1;

@@ -271,8 +271,8 @@ impl Link {
     /// Allocates the sequence number for the next message of this kind.
     pub(crate) fn next_number(&mut self, kind: MessageKind, term: Term) -> u32 {
         if term > self.term {
-            // A server's term never decreases, so messages can be numbered per term. A message then
-            // keeps its ID when an edit to the scenario changes the traffic of earlier terms.
+            // Numbering per term lets a message keep its ID when an edit to the scenario changes
+            // the traffic of earlier terms.
             self.term = term;
             self.numbers[..KINDS_NUMBERED_PER_TERM].fill(0);
         }

@@ -62,7 +62,6 @@ impl Network {
         self.rewire(|from, to| match (group_of(from), group_of(to)) {
             (Some(sender), Some(receiver)) if sender == receiver => Rewiring::Connect,
             (Some(_), Some(_)) => Rewiring::Cut,
-            // A server that is in no group keeps its links.
             (None, _) | (_, None) => Rewiring::Keep,
         })
     }
@@ -182,7 +181,6 @@ impl Network {
         true
     }
 
-    /// Unclogs a link and releases its held messages in the order in which they were sent.
     fn unclog_link(&mut self, cx: &Context, from: Address, to: Address) -> bool {
         let link = self.link_mut(from, to);
         let was_clogged = link.unclog();
@@ -220,7 +218,6 @@ impl Network {
         was_clogged
     }
 
-    /// Holds a message, unless it is already held or has reached a paused or slow server.
     fn hold_on_clogged_link(&mut self, cx: &Context, slot: u32) {
         let is_buffered = self.is_buffered(slot);
         if let Some(message) = self.queue.get_mut(slot)
@@ -234,8 +231,6 @@ impl Network {
         }
     }
 
-    /// Picks a random message to evict from the link of the message in slot `newest`. Returns
-    /// `None` if the link is within its `capacity`.
     fn choose_victim(&self, cx: &Context, newest: u32, capacity: u32) -> Option<u32> {
         let id = self.queue.get(newest)?.id;
 
@@ -290,7 +285,6 @@ impl Network {
 /// Returns every pair of a sender from the first group and a different receiver from the second.
 pub(super) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)> {
     let [senders, receivers, ..] = groups else {
-        // Without both ends, the groups describe no link.
         return Vec::new();
     };
     senders

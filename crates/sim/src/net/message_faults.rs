@@ -132,7 +132,8 @@ impl Network {
         true
     }
 
-    /// Makes a message arrive now, even if it is held or would have been lost.
+    /// Schedules a message to arrive now, even if it is held or would have been lost. A paused or
+    /// slow receiver can still keep it waiting.
     pub(crate) fn deliver_message(&mut self, cx: &Context, slot: u32) -> bool {
         if self.is_buffered(slot) {
             return false;

@@ -12,18 +12,21 @@
 //! ```
 
 mod client;
+mod limit;
 mod link;
 mod protection;
 mod rule;
+mod server;
 
 pub use client::{ClientSettings, KeyDistribution, MAX_KEYS};
+pub use limit::{LIMITS, ResourceLimit};
 pub use link::{LinkChange, LinkSettings};
 pub use protection::{PROTECTIONS, Protection};
 pub use rule::{Rule, Rules};
+pub use server::ServerOverride;
 
 use raftworks_core::{
-    Backoff, Config, Configuration, ConfigurationError, Members, Quorums, Rule as CoreRule,
-    ServerId, Term,
+    Backoff, Configuration, ConfigurationError, Members, Quorums, ServerId, Term,
 };
 
 use crate::rng::DelayDistribution;
@@ -31,266 +34,59 @@ use crate::rng::DelayDistribution;
 /// The maximum number of servers in a scenario.
 pub const MAX_SERVERS: u64 = 100;
 
-/// The log that a server has on disk at time zero.
+/// The applications that can run both with Raft and, for comparison, without it.
+///
+/// While one is selected, latency and loss are keyed by link and time instead of by message, so
+/// that both versions see the same network conditions.
+pub const APPLICATIONS: [&str; 3] = ["bank", "likes", "seats"];
+
+/// The description of a cluster at time zero.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct InitialLog {
-    /// The server.
-    pub server: ServerId,
-    /// The term of each entry, starting at index 1.
-    pub terms: Vec<Term>,
-    /// The server's current term, if it is higher than the term of the last entry.
-    pub term: Option<Term>,
+pub struct ClusterSettings {
+    /// The number of servers. Their IDs are consecutive, starting at 1.
+    pub servers: u64,
+    /// The initial members, or `None` to make every server a voter.
+    pub members: Option<MemberSettings>,
+    /// The Raft options.
+    pub options: Options,
+    /// The range from which election timeouts are chosen.
+    pub election_timeout: DelayDistribution,
+    /// The heartbeat interval, in microseconds.
+    pub heartbeat_us: u64,
+    /// The initial settings of every link.
+    pub link: LinkSettings,
+    /// Whether random latency lets a message overtake earlier ones on its link. It always does if
+    /// the servers run an external implementation.
+    pub reorder: bool,
+    /// The latency of disk writes.
+    pub disk: DelayDistribution,
+    /// The clients that generate a workload automatically.
+    pub clients: Vec<ClientSettings>,
+    /// The initial logs of servers that do not start with an empty disk.
+    pub logs: Vec<InitialLog>,
+    /// The application that the clients run, if any: one of
+    /// [`APPLICATIONS`].
+    pub application: Option<&'static str>,
 }
 
-/// The members of a configuration, before validation.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct MemberSettings {
-    /// The voters.
-    pub voters: Vec<ServerId>,
-    /// The learners, which receive the log but do not vote.
-    pub learners: Vec<ServerId>,
-    /// The quorum sizes, or `None` for majorities.
-    pub quorums: Option<Quorums>,
-}
-
-impl MemberSettings {
-    /// Builds the validated [`Members`].
-    ///
-    /// # Errors
-    ///
-    /// Returns an error if the servers and quorum sizes do not form a valid configuration.
-    pub fn build(&self) -> Result<Members, ConfigurationError> {
-        let members = Members::new(self.voters.clone())?.with_learners(self.learners.clone())?;
-        match self.quorums {
-            Some(quorums) => members.with_quorums(quorums),
-            None => Ok(members),
-        }
-    }
-}
-
-/// Raft extensions and tuning options for a cluster.
-#[derive(Clone, PartialEq, Eq, Debug)]
-// The flags are independent of each other.
-#[allow(clippy::struct_excessive_bools)]
-pub struct Options {
-    /// Whether servers run a pre-vote before each election (dissertation §9.6).
-    pub pre_vote: bool,
-    /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
-    pub check_quorum: bool,
-    /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
-    pub stickiness: bool,
-    /// Whether new voters must first catch up as learners (dissertation §4.2.1).
-    pub catch_up: bool,
-    /// The maximum clock drift assumed by lease reads, in parts per million, or `None` to disable
-    /// leases (dissertation §6.4.1).
-    pub lease_drift_ppm: Option<u32>,
-    /// The backoff strategy for candidates' election timeouts.
-    pub backoff: Backoff,
-    /// The maximum number of entries per message.
-    pub batch: u64,
-    /// The maximum number of unacknowledged messages with entries, per follower.
-    pub window: u32,
-    /// The number of applied entries between automatic snapshots, or `None` to disable them.
-    pub snapshot_every: Option<u64>,
-    /// The number of entries to keep in the log although a snapshot covers them.
-    pub trailing: u64,
-    /// The maximum size of a snapshot chunk, in bytes.
-    pub chunk_bytes: u64,
-    /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
-    /// election timeout.
-    pub read_timeout_us: Option<u64>,
-    /// Overrides of the default resource limits.
-    pub limits: Vec<(ResourceLimit, u64)>,
-    /// The latency of the state machines.
-    pub apply_latency: ApplyLatency,
-    /// The maximum time from an input until the server is polled for its outputs, in microseconds.
-    /// Inputs that arrive in the meantime are batched.
-    pub poll_delay_us: u64,
-    /// Whether hosts use the freedoms of the core's API at random, and check its results.
-    pub api_fuzzing: bool,
-    /// Per-server overrides of cluster-wide settings.
-    pub overrides: Vec<(ServerId, ServerOverride)>,
-    /// The Raft rules that are disabled. With any rule disabled, Raft's guarantees no longer apply.
-    pub rules: Rules,
-    /// The transport protection for messages between servers.
-    pub protection: Protection,
-}
-
-/// A per-server resource limit. Work that exceeds it is refused or delayed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ResourceLimit {
-    /// [`Config::max_command_bytes`].
-    CommandBytes,
-    /// [`Config::max_bytes_per_message`].
-    MessageBytes,
-    /// [`Config::max_bytes_in_flight`].
-    InFlightBytes,
-    /// [`Config::max_uncommitted_entries`].
-    UncommittedEntries,
-    /// [`Config::max_uncommitted_bytes`].
-    UncommittedBytes,
-    /// [`Config::max_log_entries`].
-    LogEntries,
-    /// [`Config::max_trailing_bytes`].
-    TrailingBytes,
-    /// [`Config::max_pending_reads`].
-    Reads,
-    /// [`Config::max_snapshots_in_flight`].
-    Snapshots,
-    /// [`Config::max_snapshot_bytes`].
-    SnapshotBytes,
-    /// [`Config::max_snapshot_parts_in_flight`].
-    SnapshotParts,
-    /// The maximum number of messages per second accepted from each peer. Excess messages are
-    /// dropped before they consume processing time.
-    MessagesPerSecond,
-}
-
-/// All resource limits.
-pub const LIMITS: [ResourceLimit; 12] = [
-    ResourceLimit::CommandBytes,
-    ResourceLimit::MessageBytes,
-    ResourceLimit::InFlightBytes,
-    ResourceLimit::UncommittedEntries,
-    ResourceLimit::UncommittedBytes,
-    ResourceLimit::LogEntries,
-    ResourceLimit::TrailingBytes,
-    ResourceLimit::Reads,
-    ResourceLimit::Snapshots,
-    ResourceLimit::SnapshotBytes,
-    ResourceLimit::SnapshotParts,
-    ResourceLimit::MessagesPerSecond,
-];
-
-impl ResourceLimit {
-    /// Returns the value of this limit in `config`.
-    pub fn value_in(self, config: &Config) -> u64 {
-        match self {
-            ResourceLimit::CommandBytes => config.max_command_bytes,
-            ResourceLimit::MessageBytes => config.max_bytes_per_message,
-            ResourceLimit::InFlightBytes => config.max_bytes_in_flight,
-            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries,
-            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes,
-            ResourceLimit::LogEntries => config.max_log_entries,
-            ResourceLimit::TrailingBytes => config.max_trailing_bytes,
-            ResourceLimit::Reads => config.max_pending_reads,
-            ResourceLimit::Snapshots => config.max_snapshots_in_flight.into(),
-            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes,
-            ResourceLimit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
-            // The simulator enforces this limit, not the core. The default is effectively
-            // unlimited.
-            ResourceLimit::MessagesPerSecond => 1_000_000,
-        }
-    }
-
-    fn apply(self, config: &mut Config, max: u64) {
-        match self {
-            ResourceLimit::CommandBytes => config.max_command_bytes = max,
-            ResourceLimit::MessageBytes => config.max_bytes_per_message = max,
-            ResourceLimit::InFlightBytes => config.max_bytes_in_flight = max,
-            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries = max,
-            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes = max,
-            ResourceLimit::LogEntries => config.max_log_entries = max,
-            ResourceLimit::TrailingBytes => config.max_trailing_bytes = max,
-            ResourceLimit::Reads => config.max_pending_reads = max,
-            ResourceLimit::Snapshots => {
-                config.max_snapshots_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
-            }
-            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes = max,
-            ResourceLimit::SnapshotParts => {
-                config.max_snapshot_parts_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
-            }
-            ResourceLimit::MessagesPerSecond => {}
-        }
-    }
-}
-
-impl Options {
-    fn set_override(&mut self, server: ServerId, custom: ServerOverride) {
-        self.overrides
-            .retain(|&(id, earlier)| id != server || !custom.replaces(earlier));
-        self.overrides.push((server, custom));
-
-        if let ServerOverride::Rule(rule, false) = custom {
-            self.rules.mark_disabled_on_one_server(rule);
-        }
-    }
-}
-
-impl Default for Options {
-    /// Returns the options for basic Raft, as described in the paper.
+impl Default for ClusterSettings {
+    /// Returns five servers with the paper's timeouts, a round-trip time of about 20 ms, fast
+    /// disks, no faults and no clients.
     fn default() -> Self {
-        Options {
-            pre_vote: false,
-            check_quorum: false,
-            stickiness: false,
-            catch_up: true,
-            lease_drift_ppm: None,
-            backoff: Backoff::Redraw,
-            batch: 64,
-            window: 64,
-            snapshot_every: None,
-            trailing: 0,
-            chunk_bytes: 256,
-            read_timeout_us: None,
-            limits: Vec::new(),
-            apply_latency: ApplyLatency::default(),
-            poll_delay_us: 0,
-            api_fuzzing: false,
-            overrides: Vec::new(),
-            rules: Rules::default(),
-            protection: Protection::Off,
+        ClusterSettings {
+            servers: 5,
+            members: None,
+            options: Options::default(),
+            election_timeout: DelayDistribution::between(150_000, 300_000),
+            heartbeat_us: 50_000,
+            link: LinkSettings::default(),
+            reorder: false,
+            disk: DelayDistribution::between(500, 2_000),
+            clients: Vec::new(),
+            logs: Vec::new(),
+            application: None,
         }
     }
-}
-
-/// A new value for one option or timeout.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Setting {
-    /// Sets [`Options::pre_vote`].
-    PreVote(bool),
-    /// Sets [`Options::check_quorum`].
-    CheckQuorum(bool),
-    /// Sets [`Options::stickiness`].
-    Stickiness(bool),
-    /// Sets [`Options::catch_up`].
-    CatchUp(bool),
-    /// Sets [`Options::lease_drift_ppm`].
-    Lease(Option<u32>),
-    /// Sets [`Options::backoff`].
-    Backoff(Backoff),
-    /// Sets [`Options::batch`].
-    Batch(u64),
-    /// Sets [`Options::window`].
-    Window(u32),
-    /// Sets [`Options::snapshot_every`].
-    Snapshots(Option<u64>),
-    /// Sets [`Options::trailing`].
-    Trailing(u64),
-    /// Sets [`Options::chunk_bytes`].
-    Chunk(u64),
-    /// Sets [`Options::read_timeout_us`].
-    ReadTimeout(u64),
-    /// Sets one of [`Options::limits`].
-    Limit(ResourceLimit, u64),
-    /// Sets [`ApplyLatency::apply_us`] for all servers.
-    Apply(u64),
-    /// Sets [`ApplyLatency::load_us`] for all servers.
-    Load(u64),
-    /// Sets [`Options::poll_delay_us`].
-    PollDelay(u64),
-    /// Sets [`Options::api_fuzzing`].
-    ApiFuzzing(bool),
-    /// Sets one of [`Options::overrides`].
-    Override(ServerId, ServerOverride),
-    /// Enables (`true`) or disables one of [`Options::rules`].
-    Rule(Rule, bool),
-    /// Sets [`Options::protection`].
-    Protection(Protection),
-    /// Sets [`ClusterSettings::election_timeout`].
-    ElectionTimeout(DelayDistribution),
-    /// Sets [`ClusterSettings::heartbeat_us`].
-    Heartbeat(u64),
 }
 
 impl ClusterSettings {
@@ -380,179 +176,6 @@ impl ClusterSettings {
             .map(|&(_, max)| max)
     }
 
-    /// Returns the Raft [`Config`] for a server, with its overrides applied.
-    pub fn server_config(&self, id: ServerId) -> Config {
-        self.effective_settings(id).0
-    }
-
-    /// Returns the state machine latency for a server, with its overrides applied.
-    pub fn server_apply_latency(&self, id: ServerId) -> ApplyLatency {
-        self.effective_settings(id).1
-    }
-
-    fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
-        let options = &self.options;
-        let defaults = Config::new(id);
-        let mut config = Config {
-            election_timeout_min_us: self.election_timeout.min_us,
-            election_timeout_max_us: self.election_timeout.max_us,
-            heartbeat_interval_us: self.heartbeat_us,
-            backoff: options.backoff,
-            pre_vote: options.pre_vote,
-            check_quorum: options.check_quorum,
-            // Leases are safe only with leader stickiness.
-            leader_stickiness: options.stickiness || options.lease_drift_ppm.is_some(),
-            lease_reads: options.lease_drift_ppm.is_some(),
-            max_clock_drift_ppm: options.lease_drift_ppm.map_or(0, u64::from),
-            require_catch_up: options.catch_up,
-            max_entries_per_message: options.batch,
-            max_messages_in_flight: options.window,
-            snapshot_chunk_bytes: options.chunk_bytes,
-            // The default is shorter than the clients' request timeout, so that they receive the
-            // refusal.
-            read_timeout_us: options
-                .read_timeout_us
-                .unwrap_or(self.election_timeout.max_us)
-                .max(1),
-            disabled_rules: options.rules.core,
-            ..defaults
-        };
-
-        for &(limit, max) in &options.limits {
-            limit.apply(&mut config, max);
-        }
-        // The core rejects trailing entries that would fill the log.
-        config.trailing_entries = options
-            .trailing
-            .min(config.max_log_entries.saturating_sub(1));
-
-        let mut apply_latency = options.apply_latency;
-        for &(server, custom) in &options.overrides {
-            if server == id {
-                custom.apply(&mut config, &mut apply_latency);
-            }
-        }
-        (config, apply_latency)
-    }
-}
-
-/// The description of a cluster at time zero.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ClusterSettings {
-    /// The number of servers. Their IDs are consecutive, starting at 1.
-    pub servers: u64,
-    /// The initial members, or `None` to make every server a voter.
-    pub members: Option<MemberSettings>,
-    /// The Raft options.
-    pub options: Options,
-    /// The range from which election timeouts are chosen.
-    pub election_timeout: DelayDistribution,
-    /// The heartbeat interval, in microseconds.
-    pub heartbeat_us: u64,
-    /// The initial settings of every link.
-    pub link: LinkSettings,
-    /// Whether random latency lets a message overtake earlier ones on its link. It always does if
-    /// the servers run an external implementation.
-    pub reorder: bool,
-    /// The latency of disk writes.
-    pub disk: DelayDistribution,
-    /// The clients that generate a workload automatically.
-    pub clients: Vec<ClientSettings>,
-    /// The initial logs of servers that do not start with an empty disk.
-    pub logs: Vec<InitialLog>,
-    /// The application that the clients run, if any: one of
-    /// [`APPLICATIONS`].
-    pub application: Option<&'static str>,
-}
-
-impl Default for ClusterSettings {
-    /// Returns five servers with the paper's timeouts, a round-trip time of about 20 ms, fast
-    /// disks, no faults and no clients.
-    fn default() -> Self {
-        ClusterSettings {
-            servers: 5,
-            members: None,
-            options: Options::default(),
-            election_timeout: DelayDistribution::between(150_000, 300_000),
-            heartbeat_us: 50_000,
-            link: LinkSettings::default(),
-            reorder: false,
-            disk: DelayDistribution::between(500, 2_000),
-            clients: Vec::new(),
-            logs: Vec::new(),
-            application: None,
-        }
-    }
-}
-
-/// A setting for one server that takes precedence over the cluster-wide value.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ServerOverride {
-    /// The range from which election timeouts are chosen.
-    ElectionTimeout(DelayDistribution),
-    /// The heartbeat interval, in microseconds.
-    Heartbeat(u64),
-    /// Whether the server runs a pre-vote before each election.
-    PreVote(bool),
-    /// Whether the server steps down as leader when it loses contact with a quorum.
-    CheckQuorum(bool),
-    /// Whether the server refuses votes while it has a live leader.
-    Stickiness(bool),
-    /// Whether the server starts elections. If not, it never becomes leader.
-    Campaign(bool),
-    /// The time to apply one entry, in microseconds.
-    Apply(u64),
-    /// The time to load a snapshot, in microseconds.
-    Load(u64),
-    /// Whether a Raft rule is enabled on the server.
-    Rule(CoreRule, bool),
-}
-
-/// The simulated latency of a state machine.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct ApplyLatency {
-    /// The time to apply one entry, in microseconds.
-    pub apply_us: u64,
-    /// The time to load a snapshot, in microseconds.
-    pub load_us: u64,
-}
-
-impl ServerOverride {
-    /// Returns whether both override the same setting, so that the later one supersedes the
-    /// earlier.
-    pub(super) fn replaces(self, other: ServerOverride) -> bool {
-        match (self, other) {
-            (ServerOverride::Rule(rule, _), ServerOverride::Rule(other, _)) => rule == other,
-            _ => std::mem::discriminant(&self) == std::mem::discriminant(&other),
-        }
-    }
-
-    pub(super) fn apply(self, config: &mut Config, apply_latency: &mut ApplyLatency) {
-        match self {
-            ServerOverride::ElectionTimeout(timeout) => {
-                config.election_timeout_min_us = timeout.min_us;
-                config.election_timeout_max_us = timeout.max_us;
-            }
-            ServerOverride::Heartbeat(us) => config.heartbeat_interval_us = us,
-            ServerOverride::PreVote(on) => config.pre_vote = on,
-            ServerOverride::CheckQuorum(on) => config.check_quorum = on,
-            // Leases are safe only with leader stickiness.
-            ServerOverride::Stickiness(on) => config.leader_stickiness = on || config.lease_reads,
-            ServerOverride::Campaign(on) => config.campaigns = on,
-            ServerOverride::Apply(us) => apply_latency.apply_us = us,
-            ServerOverride::Load(us) => apply_latency.load_us = us,
-            ServerOverride::Rule(rule, on) => config.disabled_rules.set_enabled(rule, on),
-        }
-    }
-}
-
-/// The applications that can run both with Raft and, for comparison, without it.
-///
-/// While one is selected, latency and loss are keyed by link and time instead of by message, so
-/// that both versions see the same network conditions.
-pub const APPLICATIONS: [&str; 3] = ["bank", "likes", "seats"];
-
-impl ClusterSettings {
     /// Returns the cluster's initial members.
     ///
     /// # Panics
@@ -576,4 +199,186 @@ impl ClusterSettings {
             Configuration::joining()
         }
     }
+}
+
+/// The log that a server has on disk at time zero.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InitialLog {
+    /// The server.
+    pub server: ServerId,
+    /// The term of each entry, starting at index 1.
+    pub terms: Vec<Term>,
+    /// The server's current term, if it is higher than the term of the last entry.
+    pub term: Option<Term>,
+}
+
+/// The members of a configuration, before validation.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct MemberSettings {
+    /// The voters.
+    pub voters: Vec<ServerId>,
+    /// The learners, which receive the log but do not vote.
+    pub learners: Vec<ServerId>,
+    /// The quorum sizes, or `None` for majorities.
+    pub quorums: Option<Quorums>,
+}
+
+impl MemberSettings {
+    /// Builds the validated [`Members`].
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the servers and quorum sizes do not form a valid configuration.
+    pub fn build(&self) -> Result<Members, ConfigurationError> {
+        let members = Members::new(self.voters.clone())?.with_learners(self.learners.clone())?;
+        match self.quorums {
+            Some(quorums) => members.with_quorums(quorums),
+            None => Ok(members),
+        }
+    }
+}
+
+/// Raft extensions and tuning options for a cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+// The flags are independent of each other.
+#[allow(clippy::struct_excessive_bools)]
+pub struct Options {
+    /// Whether servers run a pre-vote before each election (dissertation §9.6).
+    pub pre_vote: bool,
+    /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
+    pub check_quorum: bool,
+    /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
+    pub stickiness: bool,
+    /// Whether new voters must first catch up as learners (dissertation §4.2.1).
+    pub catch_up: bool,
+    /// The maximum clock drift assumed by lease reads, in parts per million, or `None` to disable
+    /// leases (dissertation §6.4.1).
+    pub lease_drift_ppm: Option<u32>,
+    /// The backoff strategy for candidates' election timeouts.
+    pub backoff: Backoff,
+    /// The maximum number of entries per message.
+    pub batch: u64,
+    /// The maximum number of unacknowledged messages with entries, per follower.
+    pub window: u32,
+    /// The number of applied entries between automatic snapshots, or `None` to disable them.
+    pub snapshot_every: Option<u64>,
+    /// The number of entries to keep in the log although a snapshot covers them.
+    pub trailing: u64,
+    /// The maximum size of a snapshot chunk, in bytes.
+    pub chunk_bytes: u64,
+    /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
+    /// election timeout.
+    pub read_timeout_us: Option<u64>,
+    /// Overrides of the default resource limits.
+    pub limits: Vec<(ResourceLimit, u64)>,
+    /// The latency of the state machines.
+    pub apply_latency: ApplyLatency,
+    /// The maximum time from an input until the server is polled for its outputs, in microseconds.
+    /// Inputs that arrive in the meantime are batched.
+    pub poll_delay_us: u64,
+    /// Whether hosts use the freedoms of the core's API at random, and check its results.
+    pub api_fuzzing: bool,
+    /// Per-server overrides of cluster-wide settings.
+    pub overrides: Vec<(ServerId, ServerOverride)>,
+    /// The Raft rules that are disabled. With any rule disabled, Raft's guarantees no longer apply.
+    pub rules: Rules,
+    /// The transport protection for messages between servers.
+    pub protection: Protection,
+}
+
+impl Options {
+    fn set_override(&mut self, server: ServerId, custom: ServerOverride) {
+        self.overrides
+            .retain(|&(id, earlier)| id != server || !custom.replaces(earlier));
+        self.overrides.push((server, custom));
+
+        if let ServerOverride::Rule(rule, false) = custom {
+            self.rules.mark_disabled_on_one_server(rule);
+        }
+    }
+}
+
+impl Default for Options {
+    /// Returns the options for basic Raft, as described in the paper.
+    fn default() -> Self {
+        Options {
+            pre_vote: false,
+            check_quorum: false,
+            stickiness: false,
+            catch_up: true,
+            lease_drift_ppm: None,
+            backoff: Backoff::Redraw,
+            batch: 64,
+            window: 64,
+            snapshot_every: None,
+            trailing: 0,
+            chunk_bytes: 256,
+            read_timeout_us: None,
+            limits: Vec::new(),
+            apply_latency: ApplyLatency::default(),
+            poll_delay_us: 0,
+            api_fuzzing: false,
+            overrides: Vec::new(),
+            rules: Rules::default(),
+            protection: Protection::Off,
+        }
+    }
+}
+
+/// The simulated latency of a state machine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ApplyLatency {
+    /// The time to apply one entry, in microseconds.
+    pub apply_us: u64,
+    /// The time to load a snapshot, in microseconds.
+    pub load_us: u64,
+}
+
+/// A new value for one option or timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Setting {
+    /// Sets [`Options::pre_vote`].
+    PreVote(bool),
+    /// Sets [`Options::check_quorum`].
+    CheckQuorum(bool),
+    /// Sets [`Options::stickiness`].
+    Stickiness(bool),
+    /// Sets [`Options::catch_up`].
+    CatchUp(bool),
+    /// Sets [`Options::lease_drift_ppm`].
+    Lease(Option<u32>),
+    /// Sets [`Options::backoff`].
+    Backoff(Backoff),
+    /// Sets [`Options::batch`].
+    Batch(u64),
+    /// Sets [`Options::window`].
+    Window(u32),
+    /// Sets [`Options::snapshot_every`].
+    Snapshots(Option<u64>),
+    /// Sets [`Options::trailing`].
+    Trailing(u64),
+    /// Sets [`Options::chunk_bytes`].
+    Chunk(u64),
+    /// Sets [`Options::read_timeout_us`].
+    ReadTimeout(u64),
+    /// Sets one of [`Options::limits`].
+    Limit(ResourceLimit, u64),
+    /// Sets [`ApplyLatency::apply_us`] for all servers.
+    Apply(u64),
+    /// Sets [`ApplyLatency::load_us`] for all servers.
+    Load(u64),
+    /// Sets [`Options::poll_delay_us`].
+    PollDelay(u64),
+    /// Sets [`Options::api_fuzzing`].
+    ApiFuzzing(bool),
+    /// Sets one of [`Options::overrides`].
+    Override(ServerId, ServerOverride),
+    /// Enables (`true`) or disables one of [`Options::rules`].
+    Rule(Rule, bool),
+    /// Sets [`Options::protection`].
+    Protection(Protection),
+    /// Sets [`ClusterSettings::election_timeout`].
+    ElectionTimeout(DelayDistribution),
+    /// Sets [`ClusterSettings::heartbeat_us`].
+    Heartbeat(u64),
 }

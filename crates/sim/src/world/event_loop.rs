@@ -300,8 +300,6 @@ impl World {
         }
     }
 
-    /// Passes the event count on to the external cluster, if any, and ends the run if that cluster
-    /// plays a recording that has no more events.
     #[inline]
     pub(super) fn update_external_cluster(&mut self) {
         let Some(cluster) = &mut self.external else {

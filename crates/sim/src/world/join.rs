@@ -194,8 +194,6 @@ impl World {
         }
     }
 
-    /// Returns the change for the oldest joining server that needs one, if the leader could commit
-    /// it.
     fn next_operator_change(&self) -> Option<MemberChange> {
         let leader = self.leader_host()?;
         let analysis = QuorumAnalysis::new(self);

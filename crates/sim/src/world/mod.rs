@@ -8,19 +8,29 @@
 //! carry that out. None of them knows about the world.
 //!
 //! - `event_loop`: the order of events, and the processing of each.
-//! - `execute`, `admin` and `selector`: execution of actions, and resolution of their targets.
+//! - `targets` and `selector`: the servers that an action applies to.
+//! - `execute`, `admin` and `client_actions`: execution of actions.
+//! - `diagnose`: the reason why an action had no effect.
 //! - `join`: adds a server to the running cluster.
 //! - `recovery_phase`: permanently heals a quorum, so that liveness can be checked.
+//! - `configurations`: the configurations in which that quorum must be able to make progress.
 //! - `wake_up_cache` and `upcoming`: the next wake-up times, and a preview of the pending events.
+//! - `external` and `colocated`: queries about other implementations, and processes beside Raft.
 //! - [`availability`]: which servers can reach each other, and whether a leader reaches a quorum.
 
 mod admin;
 pub mod availability;
+mod client_actions;
+mod colocated;
+mod configurations;
+mod diagnose;
 mod event_loop;
 mod execute;
+mod external;
 mod join;
 mod recovery_phase;
 mod selector;
+mod targets;
 mod upcoming;
 mod wake_up_cache;
 
@@ -28,22 +38,20 @@ use std::collections::BTreeMap;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::action::{Action, Fault, Selector};
+use crate::action::Selector;
 use crate::client::{Client, ClientDriver, create_clients};
 use crate::context::Context;
 use crate::digest::Digest;
 use crate::driver::Driver;
 use crate::event::{AbortReason, Event};
-use crate::external::{Capabilities, External, NodeError, Tape};
+use crate::external::External;
 use crate::host::{Disk, ExternalCluster, Host, host_index, start_node};
 use crate::kv::ClientId;
-use crate::message::{Address, InFlightMessage, MessageId};
+use crate::message::{InFlightMessage, MessageId};
+use crate::net::Network;
 use crate::net::link::Link;
 use crate::net::security::TransportSecurity;
-use crate::net::{NO_MESSAGE, Network};
 use crate::observer::Observer;
-use crate::rng::Purpose;
-use crate::rng::lognormal::LogNormalCache;
 use crate::settings::{ClusterSettings, LinkChange, Rule};
 use join::Operator;
 use wake_up_cache::Timers;
@@ -305,15 +313,18 @@ impl World {
         &self.clients
     }
 
-    /// Returns whether client `id` sends only the requests that actions submit. These are the user's
-    /// client and those that an action such as [`Action::Submit`] creates. An unused ID counts as
-    /// manual too.
+    /// Returns whether client `id` sends only the requests that actions submit. These are the
+    /// user's client and those that an action such as [`Action::Submit`] creates. An unused ID
+    /// counts as manual too.
+    ///
+    /// [`Action::Submit`]: crate::action::Action::Submit
     pub fn is_manual_client(&self, id: ClientId) -> bool {
         let client = self.clients.get(id.0 as usize);
         !client.is_some_and(Client::is_generated)
     }
 
-    /// Returns whether [`Action::Load`] has switched the steady load on.
+    /// Returns whether [`Action::Load`](crate::action::Action::Load) has switched the steady load
+    /// on.
     pub fn has_steady_load(&self) -> bool {
         self.load_client().is_some_and(Client::is_generating)
     }
@@ -353,109 +364,6 @@ impl World {
     }
 }
 
-/// External implementations.
-impl World {
-    /// Returns the capabilities of the external implementation, or `None` if the cluster runs the
-    /// core.
-    pub fn capabilities(&self) -> Option<Capabilities> {
-        self.external.as_ref().map(|cluster| cluster.capabilities)
-    }
-
-    /// Returns whether the servers support `action`. The core supports all but the faults that
-    /// pause a thread or the state machine.
-    pub fn supports(&self, action: &Action) -> bool {
-        match &self.external {
-            // Routing relies on the roles and the pending requests of the core.
-            Some(_) if matches!(action, Action::Submit { .. }) => false,
-            Some(cluster) => cluster.implementation.supports(action),
-            // The core has no threads, and its state machine applies entries at once.
-            None => !matches!(
-                action,
-                Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_) | Fault::Stall(..))
-            ),
-        }
-    }
-
-    /// Returns whether the nodes are [ready](crate::external::Implementation::is_ready) for the
-    /// next event.
-    #[inline]
-    pub fn is_ready(&self) -> bool {
-        self.external
-            .as_ref()
-            .is_none_or(|cluster| cluster.implementation.is_ready(self.digest()))
-    }
-
-    /// Returns whether the nodes run an external implementation and do not play a recording.
-    pub fn is_live_external(&self) -> bool {
-        self.external.is_some() && !self.is_recording()
-    }
-
-    /// Returns whether the nodes play a recording. Such a world cannot be changed, and a copy of it
-    /// cannot run beyond the recording's end.
-    pub fn is_recording(&self) -> bool {
-        self.external
-            .as_ref()
-            .is_some_and(|cluster| cluster.recorded_events.is_some())
-    }
-
-    /// Returns the error of an external node that ended the run, if any.
-    pub fn node_error(&self) -> Option<&NodeError> {
-        self.external.as_ref()?.error.as_ref()
-    }
-
-    /// Returns the pauses of the external nodes' threads so far, oldest first.
-    pub fn stalls(&self) -> impl Iterator<Item = &crate::external::StalledThread> {
-        self.external
-            .iter()
-            .flat_map(|cluster| cluster.stalls.iter())
-    }
-
-    /// Returns the number of client requests that have reached external nodes. They are numbered
-    /// from 1 in that order, and a retry gets a new number.
-    pub fn external_requests(&self) -> u64 {
-        self.external
-            .as_ref()
-            .map_or(0, |cluster| cluster.requests.len() as u64)
-    }
-
-    /// Returns the highest [number](World::external_requests) of a command that an external node
-    /// has applied, or 0.
-    pub fn newest_applied_request(&self) -> u64 {
-        self.external
-            .as_ref()
-            .map_or(0, |cluster| cluster.newest_applied_request)
-    }
-
-    /// Returns the tape of each external node that has run so far, one per server and incarnation.
-    pub fn tapes(&self) -> impl Iterator<Item = &Tape> {
-        self.tapes_with_held_outputs().map(|(tape, _)| tape)
-    }
-
-    /// Returns the server of each of the [tapes](World::tapes), and the outputs that took effect.
-    /// That excludes outputs that are waiting for a disk sync, or were when their node crashed.
-    pub fn performed_outputs(&self) -> impl Iterator<Item = (u64, Vec<crate::external::Output>)> {
-        self.tapes_with_held_outputs().map(|(tape, held)| {
-            let results = tape.steps().into_iter().filter_map(|step| step.result.ok());
-            let mut outputs: Vec<_> = results.flat_map(|result| result.outputs.clone()).collect();
-            outputs.truncate(outputs.len().saturating_sub(held));
-            (tape.setup().id, outputs)
-        })
-    }
-
-    /// Returns each tape, with the number of its last outputs that have not taken effect.
-    fn tapes_with_held_outputs(&self) -> impl Iterator<Item = (&Tape, usize)> {
-        let finished = self
-            .external
-            .iter()
-            .flat_map(|cluster| cluster.finished_tapes.iter());
-        let running = self.hosts.iter().filter_map(|host| {
-            let io = &host.node.external()?.io;
-            Some((io.tape.as_ref()?, io.held_outputs()))
-        });
-        finished.map(|(tape, held)| (tape, *held)).chain(running)
-    }
-}
-
 /// Attacks.
 impl World {
     /// Returns the number of commands that an eavesdropper has been able to read.
@@ -484,53 +392,6 @@ impl World {
         self.network
             .security()
             .is_some_and(TransportSecurity::is_attacked)
-    }
-}
-
-/// Processes that run at the same site as a server, such as a CRDT replica that is being compared
-/// with Raft. They can query the latencies that they would experience, which does not affect the
-/// run.
-impl World {
-    /// Returns the arrival time of a colocated process's message sent at `at`, or `None` if it
-    /// would not be delivered.
-    ///
-    /// Uses the current state of the links. The random choices depend only on the link and the
-    /// time.
-    pub fn colocated_arrival_time(
-        &self,
-        from: Address,
-        to: Address,
-        at: Time,
-        bytes: u64,
-    ) -> Option<Time> {
-        self.network
-            .colocated_arrival_time(&self.cx, from, to, at, bytes)
-    }
-
-    /// Returns the completion time of a colocated process's write to the server's disk, started at
-    /// `at`. Returns `None` if the server is unknown.
-    pub fn colocated_write_time(&self, server: ServerId, at: Time) -> Option<Time> {
-        let latency = self
-            .host(server)?
-            .disk()
-            .latency
-            .unwrap_or(self.cx.settings.disk);
-        let key = [server.0, NO_MESSAGE, at.0, 0];
-        let cache = &mut LogNormalCache::default();
-        let latency_us = self
-            .cx
-            .rng
-            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
-        Some(at.after_us(latency_us))
-    }
-
-    /// Returns the `count`-th random number in `0..end` for a process colocated with `server`.
-    /// Returns 0 if `end` is 0.
-    pub fn colocated_random(&self, server: ServerId, count: u64, end: u64) -> u64 {
-        let key = [server.0, count, 0, 0];
-        self.cx
-            .rng
-            .between(Purpose::Colocated, key, 0, end.max(1) - 1)
     }
 }
 

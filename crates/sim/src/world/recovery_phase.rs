@@ -7,15 +7,11 @@
 //! and leaves the other servers permanently partitioned from it in one or both directions. The
 //! healed quorum must then make progress on its own.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
-use raftworks_core::{Body, Configuration, Entry, Index, Members, Payload, ServerId, Time};
+use raftworks_core::{Members, ServerId, Time};
 
 use crate::action::{FailedPrecondition, SkipReason, Stall};
 use crate::host::host_index;
-use crate::kv::Command;
-use crate::message::{Address, Packet};
+use crate::message::Address;
 use crate::net::Isolation;
 use crate::observer::Observer;
 use crate::rng::Purpose;
@@ -25,11 +21,9 @@ use crate::world::World;
 /// million.
 const LEAVE_UNHEALED_PPM: u32 = 750_000;
 
-/// The ratio of the shortest election timeout to the maximum latency in the healed quorum.
+/// The ratio of the shortest election timeout to the maximum latency in the healed quorum, before
+/// `Capabilities::latency_divisor` is applied.
 const TIMEOUT_TO_LATENCY_RATIO: u64 = 100;
-
-/// The configurations that were found at each log index. Logs that have diverged can disagree.
-type ConfigurationsByIndex = BTreeMap<Index, Vec<Arc<Configuration>>>;
 
 /// A random choice about one server. The discriminants are part of RNG keys, so never change one.
 #[derive(Clone, Copy)]
@@ -63,7 +57,7 @@ impl World {
     }
 
     /// Chooses the voters to heal. They form a quorum in every active configuration, and each
-    /// surplus voter is included at random.
+    /// surplus voter that campaigns is included at random.
     ///
     /// # Errors
     ///
@@ -122,61 +116,6 @@ impl World {
             .is_some_and(|host| host.node().config().campaigns)
     }
 
-    /// Returns the members of every configuration that could still decide an election or a commit.
-    ///
-    /// These are the latest configuration that any server knows to be committed, and all later
-    /// ones. Configurations in in-flight messages count too, because their sender may have lost
-    /// them. A forced reconfiguration supersedes all earlier ones, so that the lost servers stay
-    /// down.
-    pub fn active_configurations(&self) -> Vec<Members> {
-        let mut all = ConfigurationsByIndex::new();
-        let mut committed = Index::ZERO;
-        for host in &self.hosts {
-            let node = &host.node;
-            // A snapshot does not record the index at which its configuration took effect, so its
-            // last index stands in for that.
-            let base = match node.snapshot() {
-                Some(snapshot) => (snapshot.last.index, Arc::clone(&snapshot.configuration)),
-                None => (
-                    Index::ZERO,
-                    Arc::new(self.cx.settings.initial_configuration(host.id)),
-                ),
-            };
-            let log = node.log();
-            let later = log
-                .range(base.0.next(), log.last().index)
-                .filter_map(configuration_in);
-
-            for (index, configuration) in std::iter::once(base).chain(later) {
-                if index <= node.commit_index() {
-                    committed = committed.max(index);
-                }
-                all.entry(index).or_default().push(configuration);
-            }
-        }
-
-        for in_flight in self.in_flight_messages() {
-            if let Packet::Raft(message) = &in_flight.packet
-                && let Body::AppendEntries { entries, .. } = &message.body
-            {
-                for (index, configuration) in entries.iter().filter_map(configuration_in) {
-                    all.entry(index).or_default().push(configuration);
-                }
-            }
-        }
-
-        discard_superseded(&mut all);
-
-        // The configuration at `committed` may have been superseded, so start at the latest one
-        // that remains at or before that index.
-        let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
-        all.range(last_committed.unwrap_or_default()..)
-            .flat_map(|(_, configurations)| configurations)
-            .flat_map(|config| [config.members().cloned(), config.outgoing().cloned()])
-            .flatten()
-            .collect()
-    }
-
     /// Starts the recovery phase: permanently heals `quorum` and partitions the other servers from
     /// it.
     pub(crate) fn start_recovery_phase(
@@ -204,7 +143,6 @@ impl World {
         });
     }
 
-    /// Returns the maximum latency of messages and disk writes in the healed quorum.
     fn healed_latency_us(&self) -> u64 {
         let shortest_timeout_us = self
             .hosts
@@ -298,29 +236,6 @@ impl World {
 
     fn choice_key(&self, id: ServerId, choice: Choice) -> [u64; 4] {
         [id.0, self.cx.events, choice as u64, 0]
-    }
-}
-
-fn discard_superseded(all: &mut ConfigurationsByIndex) {
-    // A forced reconfiguration locks out the servers that it drops, and later changes keep them
-    // locked out. A configuration with fewer locked-out servers therefore predates it.
-    let locked_out = |config: &Arc<Configuration>| {
-        config
-            .members()
-            .map_or(0, |members| members.locked_out().len())
-    };
-    let most = all.values().flatten().map(locked_out).max();
-
-    all.retain(|_, configurations| {
-        configurations.retain(|config| Some(locked_out(config)) == most);
-        !configurations.is_empty()
-    });
-}
-
-fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>)> {
-    match &entry.payload {
-        Payload::Configuration(configuration) => Some((entry.index, Arc::clone(configuration))),
-        _ => None,
     }
 }
 

@@ -21,7 +21,8 @@ impl World {
         }
     }
 
-    /// Makes [`Selector::Named`] with this `name` stand for the servers that `selector` matches now.
+    /// Makes [`Selector::Named`] with this `name` stand for the servers that `selector` matches
+    /// now.
     pub fn bind_name(&mut self, name: String, selector: &Selector) {
         self.names.insert(name, self.resolve(selector));
     }

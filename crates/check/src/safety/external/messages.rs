@@ -72,19 +72,20 @@ impl Checker {
                 prev_log_term,
                 ..
             } => {
-                self.promise_term(from, Term(term));
                 let previous = position(prev_log_index, prev_log_term);
-                self.check_append_sent("AppendEntries", from, Term(term), previous, &[]);
+                self.check_external_request("AppendEntries", from, Term(term), previous);
             }
             MessageInfo::Heartbeat { term } => {
-                self.promise_term(from, Term(term));
-                self.check_append_sent("Heartbeat", from, Term(term), Position::default(), &[]);
+                self.check_external_request("Heartbeat", from, Term(term), Position::default());
             }
             // The snapshot itself is checked when its receiver installs it.
             MessageInfo::InstallSnapshot { term, .. } if !self.followers_send_snapshots() => {
-                let term = Term(term);
-                self.promise_term(from, term);
-                self.check_append_sent("InstallSnapshot", from, term, Position::default(), &[]);
+                self.check_external_request(
+                    "InstallSnapshot",
+                    from,
+                    Term(term),
+                    Position::default(),
+                );
             }
             MessageInfo::AppendEntriesReply {
                 term,
@@ -125,7 +126,18 @@ impl Checker {
         record.external.highest_sent = record.external.highest_sent.max(sent);
     }
 
-    /// Records that a message relies on `term`, which must therefore be durable.
+    /// Checks a request that only the leader of `term` may send.
+    fn check_external_request(
+        &mut self,
+        name: &'static str,
+        leader: ServerId,
+        term: Term,
+        previous: Position,
+    ) {
+        self.promise_term(leader, term);
+        self.check_append_sent(name, leader, term, previous, &[]);
+    }
+
     fn promise_term(&mut self, server: ServerId, term: Term) {
         let promises = &mut self.record_mut(server).external.promises;
         promises.term = promises.term.max(term);
@@ -214,7 +226,6 @@ impl Checker {
         self.promise_entry(server, leader, term, claimed);
     }
 
-    /// Records an acknowledgment that a restart must honor, unless a higher one is known.
     fn promise_entry(&mut self, server: ServerId, leader: ServerId, term: Term, claimed: Index) {
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
@@ -256,8 +267,6 @@ impl Checker {
             .any(|quorums| quorums.is_election_quorum(votes))
     }
 
-    /// Returns whether `server` has, in memory or on disk, the entry that `leader` had at `index`
-    /// in `term`.
     fn has_entry_of(&self, server: ServerId, leader: ServerId, term: Term, index: Index) -> bool {
         let Some(election) = self.elections.won_by(term, leader) else {
             return false;
@@ -270,8 +279,8 @@ impl Checker {
             .any(|entry| election.leader_had(index, entry))
     }
 
-    /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a
-    /// later term is durable on it.
+    /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if that
+    /// is still on record and a later term is durable on the server.
     ///
     /// With background writes, one flush can cover both an entry and its replacement from a later
     /// term. The acknowledgment that waited for the flush is then no worse than a delayed one.

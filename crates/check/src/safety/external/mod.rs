@@ -85,7 +85,7 @@ pub(super) struct ExternalRecord {
     past_logs: Vec<(Term, HashedLog)>,
     /// The highest index whose entry the node may have sent since it started.
     highest_sent: Index,
-    /// The changes that the node has appended as leader in the current step.
+    /// The changes from the current step that `check_external_configuration` has yet to check.
     appended: Vec<AppendedChange>,
 }
 
@@ -98,7 +98,6 @@ struct AppendedChange {
 }
 
 impl ExternalRecord {
-    /// Starts over for a node that has recovered `state` and a snapshot that ends at `snapshot`.
     fn restart(&mut self, state: ObservedState, snapshot: Position, is_bootstrap: bool) {
         // The disk may hold the results of a step that the crash interrupted. That step committed
         // its entries under the membership from before.

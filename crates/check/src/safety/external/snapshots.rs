@@ -11,9 +11,7 @@ use crate::safety::{ApplySummary, Checker, Property};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum SnapshotOrigin {
-    /// The node reported it while running.
     Reported,
-    /// The node started with it.
     Recovered,
 }
 

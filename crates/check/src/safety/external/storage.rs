@@ -101,7 +101,6 @@ impl Checker {
         }
     }
 
-    /// Checks that a restarted node still has the term and vote that its messages promised.
     fn check_term_and_vote_kept(&mut self, node: &ExternalNode) {
         let server = node.config.id;
         let promises = self.record(server).external.promises;
@@ -125,8 +124,7 @@ impl Checker {
         }
     }
 
-    /// Checks that the log that `load_recovered_log` has recorded still holds the latest entry that
-    /// the node acknowledged.
+    /// Must run after `load_recovered_log`.
     fn check_acknowledged_entry_kept(&mut self, server: ServerId, term_before_stop: Term) {
         let record = self.record(server);
         let Some(ack) = record.external.promises.ack else {
@@ -186,8 +184,6 @@ impl Checker {
         self.cover_durable_snapshot(server);
     }
 
-    /// Replaces the durable log with the prefix that the durable snapshot covers, unless the log
-    /// already has the snapshot's last entry.
     fn cover_durable_snapshot(&mut self, server: ServerId) {
         let record = self.record(server);
         if let Some(last) = record.external.durable_snapshot

@@ -43,6 +43,15 @@ struct Candidacy {
     transfer: bool,
 }
 
+/// What an expiry of the election timer must lead to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Expiry {
+    /// The server starts an election or a PreVote round.
+    TimesOut,
+    /// The server ends its candidacy.
+    GivesUp,
+}
+
 impl Elections {
     pub(super) fn new(node: &CoreNode, now: Time) -> Elections {
         let config = node.config();
@@ -66,24 +75,18 @@ impl Monitor {
         let (before, after) = (&step.before, &step.after);
         let (term, granted_to) = match &step.input {
             Input::Message(message) => match &message.rpc {
-                Rpc::VoteRequest(request) => self.decide_vote(step, message, request),
+                Rpc::VoteRequest(request) => self.on_vote_request(step, message, request),
                 // Any other message makes the server adopt a higher term (§5.1).
                 _ => (before.term.max(message.term), None),
             },
             _ => (before.term, None),
         };
 
-        // A slow write of the vote extends the election instead of starting another.
-        let awaits_write = self.elections.writing_vote && matches!(step.input, Input::Timer);
-        let expires = step.timer_fires(self.now) && !before.leads() && !awaits_write;
-        // A candidate that is not a member may give up, unless `check_eligibility` needs it.
-        let gives_up = expires
-            && before.role != Role::Follower
-            && !after.may_campaign
-            && !step.node.configuration().contains(self.config.id);
-        let times_out = expires && !gives_up;
-
-        let campaigns = self.decide_campaign(step, times_out);
+        if matches!(step.input, Input::Campaign | Input::TimeOut) {
+            self.check_forced_election(step);
+        }
+        let expiry = self.expiry(step);
+        let campaigns = self.advance_candidacy(step, expiry == Some(Expiry::TimesOut));
         let has_campaigned = after.term > term && after.role == Role::Candidate;
         self.check(Promise::Campaign, has_campaigned == campaigns);
         let expected_term = term.0.saturating_add(campaigns.into());
@@ -102,27 +105,65 @@ impl Monitor {
         };
         self.check(Promise::Vote, after.vote == vote);
 
-        let contact = step.leader_contact();
-        let (role, leader) = match before.role {
-            _ if campaigns => (Role::Candidate, None),
-            _ if contact.is_some() || term > before.term => (Role::Follower, contact),
-            _ if gives_up => (Role::Follower, None),
-            // A timeout that starts no election starts a PreVote round (dissertation §9.6).
-            _ if times_out => (Role::PreCandidate, None),
-            // I5 checks the winner's votes, and `check_step_down` a leader's reason.
-            Role::Candidate if after.leads() => (Role::Leader, Some(self.config.id)),
-            Role::Leader if !after.leads() => (Role::Follower, None),
-            role => (role, before.leader),
+        let (role, leader) = if campaigns {
+            (Role::Candidate, None)
+        } else {
+            self.role_without_campaign(step, term, expiry)
         };
         self.check(Promise::Role, (after.role, after.leader) == (role, leader));
 
         // A refused vote or a pre-vote does not restart the timer (Figure 2).
-        let restarts = campaigns || contact.is_some() || granted_to.is_some();
+        let restarts = campaigns || step.leader_contact().is_some() || granted_to.is_some();
         self.check_timer(step, restarts);
 
         let is_new_vote = campaigns || vote != kept_vote;
         self.record_election_history(step, vote, is_new_vote);
         self.check_eligibility(step);
+    }
+
+    fn expiry(&self, step: &Step<'_>) -> Option<Expiry> {
+        if !step.timer_fires(self.now) || step.before.leads() {
+            return None;
+        }
+        // A slow write of the vote extends the election instead of starting another.
+        if self.elections.writing_vote && matches!(step.input, Input::Timer) {
+            return None;
+        }
+
+        // A candidate that is not a member may give up, unless `check_eligibility` needs it.
+        let gives_up = step.before.role != Role::Follower
+            && !step.after.may_campaign
+            && !step.node.configuration().contains(self.config.id);
+        if gives_up {
+            Some(Expiry::GivesUp)
+        } else {
+            Some(Expiry::TimesOut)
+        }
+    }
+
+    /// Returns the role and the leader that a server must have after a step that leaves it in
+    /// `term` and starts no election.
+    fn role_without_campaign(
+        &self,
+        step: &Step<'_>,
+        term: Term,
+        expiry: Option<Expiry>,
+    ) -> (Role, Option<ServerId>) {
+        let (before, after) = (&step.before, &step.after);
+        let contact = step.leader_contact();
+        if contact.is_some() || term > before.term {
+            return (Role::Follower, contact);
+        }
+
+        match (expiry, before.role) {
+            (Some(Expiry::GivesUp), _) => (Role::Follower, None),
+            // A timeout that starts no election starts a PreVote round (dissertation §9.6).
+            (Some(Expiry::TimesOut), _) => (Role::PreCandidate, None),
+            // I5 checks the winner's votes, and `check_step_down` a leader's reason.
+            (None, Role::Candidate) if after.leads() => (Role::Leader, Some(self.config.id)),
+            (None, Role::Leader) if !after.leads() => (Role::Follower, None),
+            (None, role) => (role, before.leader),
+        }
     }
 
     /// Updates the history after a step that must leave the server with `vote`.
@@ -144,9 +185,9 @@ impl Monitor {
         }
     }
 
-    /// Decides a request for a vote or pre-vote. Returns the term that the server must be in
-    /// afterward, and the candidate if it must receive a binding vote.
-    fn decide_vote(
+    /// Records the response that a request for a vote or pre-vote must get. Returns the term that
+    /// the server must be in afterward, and the candidate if it must receive a binding vote.
+    fn on_vote_request(
         &mut self,
         step: &Step<'_>,
         message: &Received,
@@ -218,14 +259,14 @@ impl Monitor {
     fn protects_leader(&self, step: &Step<'_>, candidate: ServerId) -> bool {
         let timeout_us = self.config.election_timeout_min_us;
         let is_recent = |time: Time| self.now < time.after_us(timeout_us);
-        let leases = self.config.lease_reads;
+        let uses_leases = self.config.lease_reads;
         let Some(leader) = step.before.leader else {
             // A higher term makes the server forget the leader, but not its promise to it.
-            return leases && is_recent(self.elections.leader_contact);
+            return uses_leases && is_recent(self.elections.leader_contact);
         };
 
         // The server may have supported another leader's lease before it restarted.
-        if leases && is_recent(self.elections.started_at) {
+        if uses_leases && is_recent(self.elections.started_at) {
             return true;
         }
         if step.before.leads() {
@@ -236,16 +277,12 @@ impl Monitor {
     }
 
     /// Returns whether the input must start an election. If so, records the candidacy.
-    fn decide_campaign(&mut self, step: &Step<'_>, times_out: bool) -> bool {
+    fn advance_candidacy(&mut self, step: &Step<'_>, times_out: bool) -> bool {
         let before = &step.before;
-        if matches!(step.input, Input::Campaign | Input::TimeOut) {
-            self.check_forced_election(step);
-        }
-
         let wins_pre_vote = self.advance_pre_vote(step, times_out);
         let is_forced = matches!(step.input, Input::Campaign) && step.accepted();
         // The target of a transfer skips PreVote (dissertation §3.10).
-        let transfer = match &step.input {
+        let is_transfer = match &step.input {
             Input::Message(message) if matches!(message.rpc, Rpc::TimeoutNow) => {
                 message.term == before.term
                     && before.leader == Some(message.from)
@@ -254,13 +291,13 @@ impl Monitor {
             _ => false,
         };
         let campaigns =
-            wins_pre_vote || is_forced || transfer || (times_out && !self.config.pre_vote);
+            wins_pre_vote || is_forced || is_transfer || (times_out && !self.config.pre_vote);
 
         if campaigns {
             self.elections.candidacy = Candidacy {
                 term: step.after.term,
                 last: before.last,
-                transfer,
+                transfer: is_transfer,
             };
         }
         campaigns
@@ -323,7 +360,6 @@ impl Monitor {
                 message.term < candidacy.term || described == candidacy
             }
             Body::RequestPreVote { term, .. } => term.0.checked_sub(1) == Some(message.term.0),
-            // No other message describes an election.
             _ => true,
         };
         self.check(Promise::VoteRequest, truthful);

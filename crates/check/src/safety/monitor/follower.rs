@@ -228,7 +228,6 @@ impl Monitor {
         }
     }
 
-    /// Checks that the server owes the response that it sends.
     pub(super) fn check_response(&mut self, message: &Message<Command>) {
         if self.responses.overflowed {
             return;

@@ -48,7 +48,7 @@ pub(super) fn locked_out(node: &CoreNode) -> ServerSet {
     servers.fold(0, |set, id| set | server_bit(id))
 }
 
-/// Returns the current quorums if `change` concerns no voter, and so must leave them unchanged.
+/// Returns the quorums that an `AddLearner` or `Remove` of a non-voter must leave unchanged.
 fn kept_quorums(node: &CoreNode, change: &Change) -> Option<Quorums> {
     let (Change::AddLearner(id) | Change::Remove(id)) = change else {
         return None;

@@ -234,13 +234,7 @@ impl Monitor {
             quorums_before: self.quorums,
         };
 
-        // Followers count no quorums, so skip the work for them. The exception is a leader that has
-        // just stepped down, whose last commit is still to be checked.
-        let key = |state: &State| (state.term, state.role, state.configuration);
-        let stepped_down = before.leads() && !after.leads();
-        if stepped_down || (after.role != Role::Follower && key(&before) != key(&after)) {
-            self.quorums = QuorumConfig::new(after.configuration, node.configuration());
-        }
+        self.update_quorums(&step);
 
         // The order matters: reads and commits depend on the acknowledgment in this input.
         self.check_storage(&step);
@@ -250,6 +244,21 @@ impl Monitor {
         self.check_reads(&step);
         self.check_leadership(&step);
         self.check(Promise::Durable, node.stable_index() == self.storage.stable);
+    }
+
+    #[inline]
+    fn update_quorums(&mut self, step: &Step<'_>) {
+        let (before, after) = (&step.before, &step.after);
+        let has_changed = before.term != after.term
+            || before.role != after.role
+            || before.configuration != after.configuration;
+
+        // Followers count no quorums, so skip the work for them. The exception is a leader that has
+        // just stepped down, whose last commit is still to be checked.
+        let stepped_down = before.leads() && !after.leads();
+        if stepped_down || (after.role != Role::Follower && has_changed) {
+            self.quorums = QuorumConfig::new(after.configuration, step.node.configuration());
+        }
     }
 
     /// Checks that the server rejects messages from locked-out servers, and oversized snapshots.

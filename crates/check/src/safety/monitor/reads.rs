@@ -74,8 +74,6 @@ impl Reads {
         }
     }
 
-    /// Marks the reads that a timer at `now` finds overdue, from the oldest up to the first that
-    /// still has time.
     fn expire(&mut self, config: &Config, now: Time) {
         let overdue = self
             .pending

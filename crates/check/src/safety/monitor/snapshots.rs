@@ -1,16 +1,13 @@
-//! Follows snapshot transfers: what a follower must make of each chunk, which snapshot changes are
-//! durable, and how much a leader may send to whom.
-//!
-//! A leader has `max_snapshots_in_flight` *slots*, and needs a free one to start a transfer. Within
-//! a transfer, it may send only the chunks in a *window* after the acknowledged bytes.
+//! Follows a server's snapshots: what it must make of each chunk that it receives, and which of its
+//! snapshot changes are durable.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
-use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotWrite, Term, Time};
+use raftworks_core::{Index, Position, ServerId, Snapshot, SnapshotWrite, Term};
 use raftworks_sim::host::CoreNode;
 
 use super::input::Chunk;
-use super::leader::Data;
 use super::{Monitor, Promise};
 
 /// Number of snapshot changes without a write at which a server accepts no more.
@@ -72,6 +69,22 @@ enum Change {
     },
 }
 
+/// A snapshot that has arrived in part.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Incoming {
+    id: SnapshotId,
+    /// Number of contiguous bytes from the start of the snapshot.
+    received: u64,
+}
+
+impl Incoming {
+    fn of(node: &CoreNode) -> Option<Incoming> {
+        let (snapshot, received) = node.partial_snapshot()?;
+        let id = SnapshotId::of(snapshot);
+        Some(Incoming { id, received })
+    }
+}
+
 /// A server's snapshot changes, and the snapshot that it is receiving.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
@@ -80,21 +93,20 @@ pub(super) struct Snapshots {
     issued: usize,
     /// Number of changes that have become durable.
     pub(super) durable: usize,
-    /// The snapshot being received, and the number of contiguous bytes.
-    incoming: Option<(SnapshotId, u64)>,
-    /// The term of that snapshot's latest chunk.
+    incoming: Option<Incoming>,
+    /// The term of the incoming snapshot's latest chunk.
     incoming_term: Term,
-    /// Start and end of each chunk that has arrived but is not queued, ordered by start.
-    buffered: Vec<(u64, u64)>,
+    /// The bytes of the chunks that are kept but not queued yet, ordered by start.
+    buffered: Vec<Range<u64>>,
     /// Whether outgoing chunks may have been waiting for their snapshot to become durable. It is
     /// set when a snapshot is taken, and cleared once it is durable and the server is idle.
-    chunks_were_held: bool,
+    pub(super) chunks_were_held: bool,
 }
 
 impl Snapshots {
     pub(super) fn new(node: &CoreNode) -> Snapshots {
         Snapshots {
-            incoming: incoming(node),
+            incoming: Incoming::of(node),
             ..Snapshots::default()
         }
     }
@@ -127,32 +139,67 @@ impl Snapshots {
         self.issued >= self.changes.len()
     }
 
-    /// Adds a chunk to the incoming snapshot. Returns `None` if the queue of changes is full.
+    /// Returns whether the server has taken a snapshot at `last` that is not durable yet.
+    pub(super) fn is_storing_taken(&self, last: Index) -> bool {
+        self.changes.contains(&Change::Taken(last))
+    }
+
+    /// Records a chunk that arrives in `term`, while the commit index is `commit`. Returns what the
+    /// server must report, or `None` if it must not respond.
+    fn receive(
+        &mut self,
+        chunk: &Chunk,
+        term: Term,
+        commit: Index,
+        max_buffered: usize,
+    ) -> Option<ChunkReceipt> {
+        let last = chunk.snapshot.last.index;
+        // The server has committed every entry that the snapshot covers, so it needs no data. It
+        // also discards a partial snapshot that covers only committed entries.
+        if last <= commit {
+            self.incoming
+                .take_if(|incoming| incoming.id.last.index <= commit);
+            return Some(ChunkReceipt::complete(chunk.snapshot));
+        }
+
+        // The same leader has moved on to a newer snapshot.
+        let has_newer = self
+            .incoming
+            .is_some_and(|incoming| incoming.id.last.index > last);
+        if has_newer && self.incoming_term == term {
+            return None;
+        }
+
+        self.incoming_term = term;
+        self.reassemble(chunk, max_buffered)
+    }
+
+    /// Returns `None` if a write is needed, but the queue of changes is full.
     fn reassemble(&mut self, chunk: &Chunk, max_buffered: usize) -> Option<ChunkReceipt> {
         let id = chunk.snapshot;
         // A chunk of another snapshot discards the partial one.
-        if self.incoming.is_none_or(|(other, _)| other != id) {
+        if self.incoming.is_none_or(|incoming| incoming.id != id) {
             self.incoming = None;
             self.buffered.clear();
         }
-        let (_, received) = self.incoming.get_or_insert((id, 0));
+        let Incoming { received, .. } = self.incoming.get_or_insert(Incoming { id, received: 0 });
 
         // A chunk that leaves a gap is kept only if there is room for it.
         if chunk.offset <= *received || self.buffered.len() < max_buffered {
-            self.buffered.retain(|&(start, _)| start != chunk.offset);
+            self.buffered.retain(|bytes| bytes.start != chunk.offset);
             let position = self
                 .buffered
-                .partition_point(|&(start, _)| start < chunk.offset);
-            self.buffered.insert(position, (chunk.offset, chunk.end));
+                .partition_point(|bytes| bytes.start < chunk.offset);
+            self.buffered.insert(position, chunk.offset..chunk.end);
         }
-        debug_assert!(self.buffered.is_sorted());
+        debug_assert!(self.buffered.is_sorted_by_key(|bytes| bytes.start));
 
         while self
             .buffered
             .first()
-            .is_some_and(|&(start, _)| start <= *received)
+            .is_some_and(|bytes| bytes.start <= *received)
         {
-            let (_, end) = self.buffered.remove(0);
+            let end = self.buffered.remove(0).end;
             // The final chunk needs a write even without new bytes, to install the snapshot.
             if end > *received || end == id.size_bytes {
                 if self.changes.len() >= self.issued + MAX_QUEUED_CHANGES {
@@ -170,64 +217,24 @@ impl Snapshots {
     }
 }
 
-fn incoming(node: &CoreNode) -> Option<(SnapshotId, u64)> {
-    let (snapshot, received) = node.partial_snapshot()?;
-    Some((SnapshotId::of(snapshot), received))
-}
-
-/// A leader's record of the snapshot transfers to one follower.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Transfer {
-    /// Whether a transfer was in progress at the latest input.
-    pub(super) is_running: bool,
-    /// Time of the follower's last response, except to a heartbeat during a transfer.
-    pub(super) heard_at: Time,
-    /// The latest round that had been sent when the acknowledged bytes last increased.
-    advanced_in: Round,
-    /// The first round sent since the follower last confirmed the acknowledged bytes.
-    round_after_ack: Option<Round>,
-}
-
-impl Transfer {
-    pub(super) fn new(now: Time) -> Transfer {
-        Transfer {
-            heard_at: now,
-            ..Transfer::default()
-        }
-    }
-}
-
-/// Receiving and storing.
 impl Monitor {
-    /// Checks what a follower has made of a chunk from the current leader. Returns what it must
-    /// report, or `None` if its disk is too busy or the leader has moved on to a newer snapshot.
+    /// Records a chunk from the current leader, and checks that the follower has made the same of
+    /// it. Returns what the follower must report, or `None` if its disk is too busy or the leader
+    /// has moved on to a newer snapshot.
     pub(super) fn check_chunk(
         &mut self,
         node: &CoreNode,
         chunk: &Chunk,
         commit: Index,
     ) -> Option<ChunkReceipt> {
-        let is_outdated = self.snapshots.incoming_term == self.state.term
-            && self
-                .snapshots
-                .incoming
-                .is_some_and(|(id, _)| id.last.index > chunk.snapshot.last.index);
-        let receipt = if chunk.snapshot.last.index <= commit {
-            // The server has committed every entry that the snapshot covers, so it needs no data.
-            // It also discards a partial snapshot that covers only committed entries.
-            self.snapshots
-                .incoming
-                .take_if(|(id, _)| id.last.index <= commit);
-            Some(ChunkReceipt::complete(chunk.snapshot))
-        } else if is_outdated {
-            None
-        } else {
-            self.snapshots.incoming_term = self.state.term;
-            let max_buffered = self.config.max_snapshot_parts_in_flight as usize;
-            self.snapshots.reassemble(chunk, max_buffered)
-        };
-
-        self.check(Promise::Chunk, incoming(node) == self.snapshots.incoming);
+        let max_buffered = self.config.max_snapshot_parts_in_flight as usize;
+        let receipt = self
+            .snapshots
+            .receive(chunk, self.state.term, commit, max_buffered);
+        self.check(
+            Promise::Chunk,
+            Incoming::of(node) == self.snapshots.incoming,
+        );
         receipt
     }
 
@@ -250,114 +257,5 @@ impl Monitor {
         let is_next = self.snapshots.changes.get(self.snapshots.issued) == Some(&change);
         self.snapshots.issued += 1;
         self.check(Promise::Chunk, is_next);
-    }
-}
-
-/// Sending.
-impl Monitor {
-    /// Checks a leader's count of acknowledged bytes, which was `before` when a follower reported
-    /// `received` bytes in `round`.
-    pub(super) fn check_chunk_ack(
-        &mut self,
-        node: &CoreNode,
-        from: ServerId,
-        round: Round,
-        before: u64,
-        received: u64,
-    ) {
-        let last_round = self.leadership.last_round();
-        let Some(follower) = self.leadership.follower_mut(from) else {
-            return;
-        };
-        let transfer = &mut follower.transfer;
-        let after = node.outgoing_snapshot(from).map(|(_, bytes)| bytes);
-
-        // A lower count means that the follower discarded chunks, unless the reply was overtaken.
-        let is_current =
-            received >= before || transfer.round_after_ack.is_some_and(|first| round > first);
-        let holds = if is_current {
-            after == Some(received)
-        } else {
-            after == Some(before) || (after == Some(received) && round > transfer.advanced_in)
-        };
-
-        if after == Some(received) {
-            transfer.round_after_ack = None;
-        }
-        if received > before {
-            transfer.advanced_in = last_round;
-        }
-        self.check(Promise::SnapshotProgress, holds);
-    }
-
-    /// Checks that a chunk belongs to a durable snapshot, fits in the window, and has a slot.
-    pub(super) fn check_chunk_sent(
-        &mut self,
-        node: &CoreNode,
-        to: ServerId,
-        snapshot: &Snapshot,
-        offset: u64,
-        round: Round,
-    ) {
-        // Until its snapshot is durable, a crash could make the leader take a different one at the
-        // same index, and the follower would mix their chunks.
-        let taken = Change::Taken(snapshot.last.index);
-        self.check(
-            Promise::SnapshotDurable,
-            !self.snapshots.changes.contains(&taken),
-        );
-
-        // If the chunk has been waiting, the window and the slots may have changed meanwhile.
-        if self.snapshots.chunks_were_held || self.leadership.outbox_is_stale {
-            return;
-        }
-
-        let has_slot = self.slots_in_use(node, to) < self.config.max_snapshots_in_flight as usize;
-        let Some(follower) = self.leadership.follower_mut(to) else {
-            return;
-        };
-        follower.transfer.round_after_ack.get_or_insert(round);
-        // The empty chunk at the end of the snapshot is a heartbeat, and takes up no room.
-        if offset == snapshot.size_bytes && follower.transfer.is_running {
-            return;
-        }
-
-        let last = snapshot.last.index;
-        let has_reason = follower.on_data_sent(Data::Chunk { last, offset });
-        let starts = !follower.transfer.is_running;
-        let chunks = u64::from(self.config.max_snapshot_parts_in_flight);
-        let window = self.config.snapshot_chunk_bytes.saturating_mul(chunks);
-        let in_window = node.outgoing_snapshot(to).is_some_and(|(sent, received)| {
-            **sent == *snapshot && (received..received.saturating_add(window)).contains(&offset)
-        });
-        self.check(Promise::Retransmission, has_reason);
-        self.check(Promise::FlowControl, (has_slot || !starts) && in_window);
-    }
-
-    /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.
-    /// One slot may be reserved for a follower that has waited longer.
-    pub(super) fn check_snapshot_wait(&mut self, node: &CoreNode, follower: ServerId) {
-        let is_reserved = node.followers().any(|other| {
-            other.id != follower && other.mode == Mode::Probe && self.is_responsive(other.id)
-        });
-        let taken = self.slots_in_use(node, follower) + usize::from(is_reserved);
-        self.check(
-            Promise::SnapshotSlot,
-            taken >= self.config.max_snapshots_in_flight as usize,
-        );
-    }
-
-    /// Counts the transfers that have just started or whose follower answers its chunks.
-    fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
-        let timeout_us = self.config.election_timeout_max_us;
-        self.leadership
-            .followers
-            .iter()
-            .filter(|other| other.id != except && node.outgoing_snapshot(other.id).is_some())
-            .map(|other| other.transfer)
-            .filter(|transfer| {
-                !transfer.is_running || self.now < transfer.heard_at.after_us(timeout_us)
-            })
-            .count()
     }
 }

@@ -114,23 +114,27 @@ fn snapshot_end(node: &CoreNode) -> Position {
         .unwrap_or_default()
 }
 
+/// Returns the end of the log that a server must recover from `disk`, whose snapshot ends at
+/// `covered`.
+fn recovered_log_end(disk: &Disk, covered: Position) -> Position {
+    // The stored entries are stale unless they include or directly follow the snapshot's end.
+    let first = disk.entries().next().map(|entry| entry.index);
+    let connects = first == Some(covered.index.next())
+        || disk.entries().any(|entry| entry.position() == covered);
+    if !connects {
+        return covered;
+    }
+    disk.entries().last().map_or(covered, Entry::position)
+}
+
 impl Monitor {
     pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
         let covered = self.storage.snapshot;
-        // The stored entries are stale unless they include or directly follow the snapshot's end.
-        let first = disk.entries().next().map(|entry| entry.index);
-        let connects = first == Some(covered.index.next())
-            || disk.entries().any(|entry| entry.position() == covered);
-        let last = if connects {
-            disk.entries().last().map_or(covered, Entry::position)
-        } else {
-            covered
-        };
 
         // The commit index is volatile (Figure 2), but whatever was applied must be committed.
         let recovered = self.hard_state() == disk.hard_state()
             && snapshot_end(node) == covered
-            && self.state.last == last
+            && self.state.last == recovered_log_end(disk, covered)
             && self.state.commit == covered.index.max(node.last_applied());
         self.check(Promise::Recovery, recovered);
     }
@@ -208,13 +212,14 @@ impl Monitor {
         self.record_write(write);
 
         let storage = &self.storage;
-        let covered = write.compact.is_none_or(|to| to <= storage.snapshot.index);
+        let snapshot_covers_compaction =
+            write.compact.is_none_or(|to| to <= storage.snapshot.index);
         // Entries must not reach the disk before their term, or before a snapshot that they follow.
         let has_entries = write.log.is_some_and(|log| log.first <= log.last);
         let ordered = !has_entries
             || (storage.hard_state.term >= self.state.last.term
                 && storage.snapshot.index >= self.state.base);
-        self.check(Promise::Compaction, covered);
+        self.check(Promise::Compaction, snapshot_covers_compaction);
         self.check(Promise::Write, ordered);
 
         if let Some(change) = write.snapshot.as_deref() {

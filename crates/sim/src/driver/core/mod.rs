@@ -7,22 +7,21 @@
 //!
 //! - `caller`: varies how the driver calls the server, within what the core's API allows.
 //! - `requests`: serves client requests.
+//! - `state_machine`: applies entries, and takes and restores snapshots.
 
 mod caller;
 mod requests;
+mod state_machine;
 
 use std::ops::Range;
-use std::sync::Arc;
 
 use raftworks_core::{Index, Message, Output, Role, Snapshot, Term, Write};
 
 use crate::driver::Driver;
-use crate::driver::core::caller::load_image;
-use crate::event::{Effect, EventKind};
+use crate::event::EventKind;
 use crate::host::{Caller, NodeInput, NodeReply, PendingWrite, start_node};
 use crate::kv::{Command, Store};
 use crate::message::{Address, Packet};
-use crate::settings::{ApplyLatency, Rule};
 
 impl Driver<'_> {
     /// Passes `input` to the node, then handles all of the node's outputs.
@@ -97,10 +96,8 @@ impl Driver<'_> {
 
         self.observer
             .on_step_finished(id, self.hosts, &self.cx.settings);
-        self.hosts[self.index]
-            .node
-            .core_mut()
-            .drain_notes(&mut self.cx.event.notes);
+        let node = self.hosts[self.index].node.core_mut();
+        node.drain_notes(&mut self.cx.event.notes);
 
         if self.cx.settings.options.api_fuzzing {
             self.sample_api();
@@ -201,6 +198,7 @@ impl Driver<'_> {
         let term = host.node.core().term();
         let mut entries = host.entry_buffers.pop().unwrap_or_default();
         entries.extend(host.node.core().entries_of(&write).cloned());
+
         let base = host.node.core().log().base().index;
         let removes_stale_log =
             entries.is_empty() && write.log.is_some_and(|log| log.first <= base);
@@ -254,6 +252,12 @@ impl Driver<'_> {
         self.hosts[self.index].entry_buffers.push(write.entries);
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn send_message(&mut self, message: Message<Command>) {
+        self.observer.on_sent(&message);
+        self.send(Address::Server(message.to), Packet::Raft(message));
+    }
+
     /// Reads a snapshot chunk from the disk into `message` and sends it.
     fn send_snapshot_chunk(
         &mut self,
@@ -270,73 +274,6 @@ impl Driver<'_> {
         }
 
         self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
-    }
-
-    fn restore_store(&mut self, snapshot: &Snapshot) {
-        let host = &mut self.hosts[self.index];
-        let image = host.disk.image(snapshot);
-        // A missing or malformed image leaves the store empty. The observer sees its digest.
-        host.store = image
-            .and_then(|image| load_image(image))
-            .unwrap_or_default();
-
-        // The results of commands covered by the snapshot are unknown, so their clients get no
-        // response.
-        host.pending_commands = host.pending_commands.split_off(&snapshot.last.index.next());
-
-        let digest = host.store.digest();
-        self.observer
-            .on_snapshot_restored(host.id, snapshot, digest);
-        self.cx.event.effects.push(Effect::Restored {
-            server: host.id,
-            last: snapshot.last.index,
-        });
-    }
-
-    /// Takes a snapshot of a server's state machine. Returns `false` if there is nothing new to
-    /// include.
-    pub(crate) fn take_snapshot(&mut self) -> bool {
-        let (index, image) = self.serialize_store();
-        self.report_snapshot(index, image)
-    }
-
-    /// Returns a server's last applied index and the serialized state machine at that index.
-    pub(super) fn serialize_store(&self) -> (Index, Arc<[u8]>) {
-        let host = &self.hosts[self.index];
-        let index = host.node.last_applied();
-        let with_sessions = self.is_rule_enabled(Rule::SessionsInSnapshot);
-        let image = host.store.image(with_sessions);
-        (index, self.vary_image(host, image).into())
-    }
-
-    /// Tells a server about the snapshot `image` at `index`. Returns whether it accepted it.
-    pub(super) fn report_snapshot(&mut self, index: Index, image: Arc<[u8]>) -> bool {
-        let size_bytes = image.len() as u64;
-        let reply = self.step(NodeInput::Compact { index, size_bytes });
-        let NodeReply::Compacted(snapshot) = reply else {
-            return false;
-        };
-
-        let host = &mut self.hosts[self.index];
-        // A background snapshot can be older than the store, so take the digest from the image.
-        let digest = load_image(&image).unwrap_or_default().digest();
-        self.observer.on_snapshot_taken(host.id, &snapshot, digest);
-
-        let in_use: Vec<Arc<Snapshot>> = host.node.core().snapshots_in_use().cloned().collect();
-        host.disk.store_image(snapshot, image, |old| {
-            in_use.iter().any(|snapshot| snapshot.last == old.last)
-        });
-        true
-    }
-
-    /// Takes a snapshot now. Returns `false` if there is nothing new to include.
-    pub(super) fn compact_core(&mut self) -> bool {
-        if !self.take_snapshot() {
-            return false;
-        }
-        // Poll the server for the disk write that records the snapshot.
-        self.drain_outputs();
-        true
     }
 
     /// Replaces the node with one that starts from the disk.
@@ -368,91 +305,5 @@ impl Driver<'_> {
         let reply = self.step(NodeInput::SetConfig(config));
         debug_assert_eq!(reply, NodeReply::Accepted, "the settings were validated");
         self.update_apply_latency();
-    }
-
-    /// Takes the state machine's latency from the settings. Work in progress keeps its completion
-    /// time.
-    pub(super) fn update_apply_latency(&mut self) {
-        let host = &mut self.hosts[self.index];
-        host.apply_latency = self.cx.settings.server_apply_latency(host.id);
-        if host.applying.is_none() {
-            let last = host.node.last_applied();
-            self.apply_up_to(last);
-        }
-    }
-
-    /// Lets the server apply entries up to `last`, or without limit if applying takes no time.
-    pub(super) fn apply_up_to(&mut self, last: Index) {
-        let is_instant = self.hosts[self.index].apply_latency == ApplyLatency::default();
-        let limit = if is_instant { Index(u64::MAX) } else { last };
-        self.step(NodeInput::ApplyUpTo(limit));
-    }
-
-    /// Starts on the next entry or snapshot if the state machine is idle. Returns whether that work
-    /// takes no time, in which case the server must be polled again.
-    #[inline]
-    fn start_applying(&mut self) -> bool {
-        let host = &mut self.hosts[self.index];
-        let latency = host.apply_latency;
-        if latency == ApplyLatency::default() || host.applying.is_some() {
-            return false;
-        }
-
-        let (last, latency_us) = match host.node.core().next_to_apply() {
-            Some(Output::Restore(snapshot)) => (snapshot.last.index, latency.load_us),
-            Some(Output::Apply { last, .. }) if latency.apply_us == 0 => (last, 0),
-            Some(Output::Apply { first, .. }) => (first, latency.apply_us),
-            _ => return false,
-        };
-
-        if latency_us == 0 {
-            self.step(NodeInput::ApplyUpTo(last));
-            return true;
-        }
-        host.applying = Some((self.cx.now.after_us(latency_us), last));
-        false
-    }
-
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn send_message(&mut self, message: Message<Command>) {
-        self.observer.on_sent(&message);
-        self.send(Address::Server(message.to), Packet::Raft(message));
-    }
-
-    fn apply(&mut self, first: Index, last: Index) {
-        let deduplicate = self.is_rule_enabled(Rule::ApplyOnce);
-        let host = &mut self.hosts[self.index];
-        for entry in host.node.core().log().range(first, last) {
-            let command = entry.command();
-            let result = command.map(|command| host.store.apply(command, deduplicate));
-            self.observer
-                .on_applied(host.id, entry, result.as_ref(), &host.store);
-            if let Some(result) = result
-                && let Some(pending) = host.pending_commands.get_mut(&entry.index)
-            {
-                pending.outcome = Some(result.outcome);
-            }
-        }
-
-        self.cx.event.effects.push(Effect::Applied {
-            server: host.id,
-            first,
-            last,
-        });
-        self.respond_to_applied(first, last);
-
-        if self.is_snapshot_due(last) {
-            self.begin_snapshot();
-        }
-    }
-
-    #[inline]
-    fn is_snapshot_due(&self, applied: Index) -> bool {
-        let Some(interval) = self.cx.settings.options.snapshot_every else {
-            return false;
-        };
-        let snapshot = self.hosts[self.index].node.core().snapshot();
-        let covered = snapshot.map_or(0, |snapshot| snapshot.last.index.0);
-        applied.0.saturating_sub(covered) >= interval
     }
 }

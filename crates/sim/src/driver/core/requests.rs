@@ -50,8 +50,6 @@ impl Driver<'_> {
         }
     }
 
-    /// Refuses a request. A server that is not the leader redirects the client. Any other refusal
-    /// becomes `ResponseBody::Busy`, which lets the client retry later.
     fn refuse(&mut self, client: ClientId, sequence: u64, reason: RequestRefusal) {
         let by = self.id();
         let effects = &mut self.cx.event.effects;

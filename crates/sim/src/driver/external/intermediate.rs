@@ -1,7 +1,7 @@
 //! Reconstructs states that a node has passed through within one step.
 //!
-//! A node reports only its state after a step. A leader that is a quorum by itself can do so much in
-//! one step that this hides what the checker must see. For example, it can append, commit, apply
+//! A node reports only its state after a step. A leader that is a quorum by itself can do so much
+//! in one step that this hides what the checker must see. For example, it can append, commit, apply
 //! and compact an entry, which then appears in no report. The functions here build the missing
 //! report, which the driver handles before the real one. They return `None` if none is needed or it
 //! cannot be built.

@@ -4,29 +4,31 @@
 //! and then lets the observer finish with the step. A sync interrupts the second part: the
 //! remaining outputs are held and new inputs are queued until the disk is done, as if the node's
 //! only thread were blocked.
+//!
+//! - `startup`: stops and starts the node.
+//! - `requests` and `operator`: the requests of clients and of the operator.
+//! - `state_machine` and `storage`: applied entries and snapshots, and the disk.
+//! - `intermediate` and `notes`: states and decisions that the node does not report.
 
 mod intermediate;
 mod notes;
+mod operator;
 mod requests;
+mod startup;
+mod state_machine;
 mod storage;
 
 use std::sync::Arc;
 
-use raftworks_core::{Configuration, Index, Role, ServerId, Time};
+use raftworks_core::{Index, Role, ServerId, Time};
 
 use crate::driver::Driver;
 use crate::driver::external::notes::{Before, Trigger};
 use crate::event::AbortReason;
-use crate::external::{
-    Input, NodeError, NodeErrorKind, Output, Setup, Stall, StalledThread, StepResult, Tape,
-};
+use crate::external::{Input, NodeError, NodeErrorKind, Output, Stall, StalledThread, StepResult};
 use crate::host::external_node::{LogDelta, MAX_NUMBER, SnapshotChange, adapter_error, server_id};
-use crate::host::{
-    ExternalCluster, ExternalNode, HeldStep, QueuedInput, ReportedLog, SimNode, host_index,
-};
-use crate::kv::Store;
+use crate::host::{ExternalCluster, ExternalNode, HeldStep, QueuedInput, host_index};
 use crate::message::{Address, ExternalMessage, MessageInfo, Opaque, Packet};
-use crate::rng::Purpose;
 
 /// The number of messages that wait for a blocked node before more are dropped, as a full socket
 /// buffer would.
@@ -46,110 +48,6 @@ impl Driver<'_> {
 
     pub(super) fn external_node(&mut self) -> &mut ExternalNode {
         self.hosts[self.index].node.external_mut()
-    }
-}
-
-/// Starting and stopping.
-impl Driver<'_> {
-    /// Replaces a host's node with an external one that has not started yet. Starts it if the host
-    /// is up.
-    pub(super) fn reset_external(&mut self) {
-        let capabilities = self.cluster().capabilities;
-        let host = &mut self.hosts[self.index];
-        let old = host.node.external();
-        let old_tape = old.and_then(|node| node.io.tape.clone());
-        let held_outputs = old.map_or(0, |node| node.io.held_outputs());
-
-        // The disk does not reveal the membership, so a crashed node keeps showing its last one.
-        let configuration = match old {
-            Some(node) if !host.up && host.disk.records().next().is_some() => {
-                Configuration::clone(&node.configuration)
-            }
-            _ => self.cx.settings.initial_configuration(host.id),
-        };
-        let config = self.cx.settings.server_config(host.id);
-        let node = ExternalNode::stopped(config, capabilities, &configuration, &host.disk);
-        host.node = SimNode::from(node);
-        host.store = Store::default();
-
-        self.observer.on_external_stop(host.id);
-        if let Some(tape) = old_tape {
-            tape.stop();
-            self.cluster_mut().finished_tapes.push((tape, held_outputs));
-        }
-
-        if self.hosts[self.index].up {
-            self.run_node(Self::start_external);
-        }
-    }
-
-    /// Starts the node from the records on its disk, and handles that as its first step.
-    fn start_external(&mut self) -> Result<(), NodeError> {
-        let setup = self.setup();
-        let id = ServerId(setup.id);
-        let now_us = setup.now_us;
-        let servers = self.hosts.len() as u64;
-        let is_initial_voter = setup.voters.contains(&setup.id);
-        let disk: Vec<Opaque> = self.hosts[self.index].disk.records().cloned().collect();
-        let is_bootstrap = disk.is_empty();
-
-        let cluster = self.external.as_ref().expect("the nodes are external");
-        let node = self.hosts[self.index].node.external_mut();
-        let tape = Tape::new(cluster.implementation.clone(), setup, disk);
-        let result = node.io.tape.insert(tape).step(now_us, None)?;
-
-        // The log so far was only assumed from the disk. The node now reports what it recovered.
-        node.log = ReportedLog::default();
-        node.snapshot = None;
-        let before_election = intermediate::before_election(&result);
-        let recovered = before_election.as_ref().unwrap_or(&result);
-        // A node that reports no status is shown as a follower in term 0.
-        let status = recovered.status.clone().unwrap_or_default();
-        node.update(Some(&status), recovered.log.as_ref(), cluster, servers)?;
-        if is_bootstrap && !is_initial_voter && node.configuration.is_voter(id) {
-            return Err(adapter_error(
-                "counts itself as a voter at its first start, although it is not an initial voter",
-            ));
-        }
-
-        // Mark the recovered state as a report that the observer has yet to see.
-        node.io.unchecked.get_or_insert_default();
-        self.observer.on_external_start(node, is_bootstrap);
-        self.adopt_recovered_state();
-
-        if before_election.is_some() {
-            self.take_report(&result)?;
-        }
-        self.perform_outputs(&result, 0)
-    }
-
-    fn setup(&self) -> Setup {
-        let host = &self.hosts[self.index];
-        let config = host.node.config();
-        let members = self.cx.settings.initial_members();
-        let seed = |id, incarnation| {
-            self.cx
-                .rng
-                .bits(Purpose::ServerSeed, [id, incarnation, 0, 0])
-        };
-
-        Setup {
-            id: host.id.0,
-            voters: members.voters().iter().map(|id| id.0).collect(),
-            learners: members.learners().iter().map(|id| id.0).collect(),
-            incarnation: host.incarnation,
-            now_us: host.clock.local_time(self.cx.now).0,
-            seed: seed(host.id.0, host.incarnation.into()),
-            // No server has ID 0, so this key is not that of any server's seed.
-            cluster_seed: seed(0, 0),
-            election_timeout_min_us: config.election_timeout_min_us,
-            election_timeout_max_us: config.election_timeout_max_us,
-            heartbeat_us: config.heartbeat_interval_us,
-            pre_vote: config.pre_vote,
-            check_quorum: config.check_quorum,
-            max_entries_per_message: config.max_entries_per_message,
-            lease_drift_ppm: self.cx.settings.options.lease_drift_ppm,
-        }
     }
 }
 
@@ -250,18 +148,22 @@ impl Driver<'_> {
         }
 
         let result = first(self).and_then(|()| self.drain_inbox());
-        if let Err(mut error) = result {
-            let server = self.hosts[self.index].id;
-            error.server = Some(server);
-            self.cx.abort_reason = Some(match error.kind {
-                NodeErrorKind::Panic => AbortReason::Panicked { server },
-                NodeErrorKind::NotRecorded => AbortReason::EndOfRecording,
-                NodeErrorKind::Adapter | NodeErrorKind::Nondeterminism | NodeErrorKind::Process => {
-                    AbortReason::AdapterFailed { server }
-                }
-            });
-            self.cluster_mut().error = Some(error);
+        if let Err(error) = result {
+            self.abort_run(error);
         }
+    }
+
+    fn abort_run(&mut self, mut error: NodeError) {
+        let server = self.hosts[self.index].id;
+        error.server = Some(server);
+        self.cx.abort_reason = Some(match error.kind {
+            NodeErrorKind::Panic => AbortReason::Panicked { server },
+            NodeErrorKind::NotRecorded => AbortReason::EndOfRecording,
+            NodeErrorKind::Adapter | NodeErrorKind::Nondeterminism | NodeErrorKind::Process => {
+                AbortReason::AdapterFailed { server }
+            }
+        });
+        self.cluster_mut().error = Some(error);
     }
 
     fn drain_inbox(&mut self) -> Result<(), NodeError> {
@@ -286,13 +188,7 @@ impl Driver<'_> {
         let before = Before::of(self.external_node());
         let result = self.pass_input(queued.input, queued.info)?;
 
-        let before_compaction = intermediate::before_compaction(self.external_node(), &result);
-        self.remember_compacted_no_ops(&result);
-        let delta = self.take_report(before_compaction.as_ref().unwrap_or(&result))?;
-        if before_compaction.is_some() {
-            // The snapshot also covers entries that the intermediate report has just added.
-            self.remember_compacted_no_ops(&result);
-        }
+        let delta = self.take_step_report(&result)?;
         self.learn_from_message(trigger);
 
         let node = self.hosts[self.index].node.external_mut();
@@ -302,18 +198,16 @@ impl Driver<'_> {
             self.observer.on_role_changed(before.role(), node.role);
         }
 
+        let has_new_snapshot = delta.snapshot != SnapshotChange::Unchanged;
         if self.is_durable_without_sync(trigger, &result) {
             self.assume_durable();
-        } else if matches!(trigger, Trigger::Flushed) && delta.snapshot != SnapshotChange::Unchanged
-        {
+        } else if has_new_snapshot && matches!(trigger, Trigger::Flushed) {
             self.assume_snapshot_durable();
         }
 
         self.perform_outputs(&result, 0)
     }
 
-    /// Passes `input` to the node at the time of the host's clock, and lists it among the inputs of
-    /// the current event.
     fn pass_input(
         &mut self,
         input: Input<Opaque>,
@@ -332,6 +226,19 @@ impl Driver<'_> {
 
         let tape = io.tape.as_mut().expect("only running nodes get inputs");
         tape.step(now.0, Some(input))
+    }
+
+    /// Takes over the report of a step or, if there is one, its state before compaction. In that
+    /// case, [`Driver::perform_outputs`] takes the real report later.
+    fn take_step_report(&mut self, result: &StepResult) -> Result<LogDelta, NodeError> {
+        let before_compaction = intermediate::before_compaction(self.external_node(), result);
+        self.remember_compacted_no_ops(result);
+        let delta = self.take_report(before_compaction.as_ref().unwrap_or(result))?;
+        if before_compaction.is_some() {
+            // The snapshot also covers entries that the intermediate report has just added.
+            self.remember_compacted_no_ops(result);
+        }
+        Ok(delta)
     }
 
     /// Takes over the state that a step reports, and marks its changes as neither checked nor
@@ -369,18 +276,7 @@ impl Driver<'_> {
             return;
         };
 
-        let sender = &self.hosts[host_index(from)];
-        let mut led_term = info.leader_term();
-        if self.cluster().capabilities.snapshots_from_followers
-            && matches!(info, MessageInfo::InstallSnapshot { .. })
-        {
-            led_term = None;
-        }
-        // If the message does not reveal a leader's term, use the sender's current state.
-        if led_term.is_none() && sender.is_leader() {
-            led_term = Some(sender.node.term().0);
-        }
-
+        let led_term = self.term_led_by(from, info);
         let node = self.external_node();
         match (node.role, info) {
             (Role::Follower, _) if led_term == Some(node.term.0) => {
@@ -393,6 +289,16 @@ impl Driver<'_> {
             }
             _ => {}
         }
+    }
+
+    fn term_led_by(&self, from: ServerId, info: MessageInfo) -> Option<u64> {
+        let sender = &self.hosts[host_index(from)];
+        let may_be_from_follower = self.cluster().capabilities.snapshots_from_followers
+            && matches!(info, MessageInfo::InstallSnapshot { .. });
+        if !may_be_from_follower && let Some(term) = info.leader_term() {
+            return Some(term);
+        }
+        sender.is_leader().then(|| sender.node.term().0)
     }
 }
 

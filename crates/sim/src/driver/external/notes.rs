@@ -12,7 +12,6 @@ use crate::external::{Input, MessageInfo, Opaque};
 use crate::host::ExternalNode;
 use crate::host::external_node::{LogDelta, SnapshotChange};
 
-/// A node's state before a step, to be compared with its state afterward.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Before {
     role: Role,

@@ -2,8 +2,8 @@
 //!
 //! The node's records are opaque, so the simulator cannot tell what they contain. It assumes that a
 //! sync makes the whole state durable that the node reported in that step. It also assumes that a
-//! snapshot is durable if the node installs it in response to a completed flush. A node that did not
-//! write what it promised is caught at its next restart.
+//! snapshot is durable if the node installs it in response to a completed flush. A node that did
+//! not write what it promised is caught at its next restart.
 
 use std::sync::Arc;
 
@@ -119,11 +119,11 @@ impl Driver<'_> {
         host.disk.append_records(survivors);
     }
 
-    /// Returns whether the state after this step counts as durable without a sync.
+    /// Returns whether this step reports a change that counts as durable without a sync.
     ///
     /// That is so for a node without persistence, whose memory counts as its disk. It is also so
-    /// after a completed flush if the node writes nothing new, because some libraries update their
-    /// state only once it is on the disk. In both cases, no write may be pending.
+    /// after a completed flush if the node has no unsynced records, because some libraries update
+    /// their state only once it is on the disk. In both cases, no write may be pending.
     pub(super) fn is_durable_without_sync(
         &mut self,
         trigger: Trigger,
@@ -147,8 +147,8 @@ impl Driver<'_> {
         self.complete_external_write();
     }
 
-    /// Treats the snapshot that the node has just installed as durable, although its log on the disk
-    /// has not been replaced yet. A restart would recover from that snapshot.
+    /// Treats the snapshot that the node has just installed as durable, although its log on the
+    /// disk has not been replaced yet. A restart would recover from that snapshot.
     pub(super) fn assume_snapshot_durable(&mut self) {
         self.show_observer();
         let node = self.hosts[self.index].node.external_mut();

@@ -1,32 +1,26 @@
-//! Carries out simulated attacks on the network, such as forging a message, and applies the
-//! servers' defenses to each message.
-//!
-//! When a server sends a message, the message is sealed and then passes any tap on its link, where
-//! the attacker can capture or alter it. On arrival, the receiver checks the seal and its rate
-//! limit. Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC
-//! would prove.
+//! Carries out simulated attacks on the network. The attacker taps links to read, capture or alter
+//! messages, and can replay, redirect, forge or hold them.
 
 use std::collections::BTreeMap;
 
-use raftworks_core::{Body, Index, Message, Note, ServerId};
+use raftworks_core::{Body, Index, Message, ServerId};
 
 use crate::action::{Attack, FailedPrecondition, Forgery, SkipReason, require_change};
 use crate::context::Context;
-use crate::event::LossReason;
 use crate::host::{Host, host_index};
 use crate::kv::Command;
 use crate::message::{
     Address, DeliveryOutcome, InFlightMessage, MessageId, MessageKind, Packet, Seal, Tampering,
 };
 use crate::net::link_faults::server_pairs;
-use crate::net::security::channels::{ReceiverPolicy, SecureChannels};
+use crate::net::security::channels::SecureChannels;
 use crate::net::security::forgery::CapturedMessage;
 use crate::net::{Network, link};
-use crate::settings::{Protection, ResourceLimit};
+use crate::settings::Protection;
 
 /// The first sequence number for injected messages. A separate range keeps the IDs of genuine
 /// messages stable.
-const FIRST_FORGED_NUMBER: u32 = 1_000_001;
+const FIRST_INJECTED_NUMBER: u32 = 1_000_001;
 
 /// The sender and receiver of a directed link between servers.
 type ServerPair = (ServerId, ServerId);
@@ -34,9 +28,9 @@ type ServerPair = (ServerId, ServerId);
 /// The security state of the network: the keys and the attacker.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TransportSecurity {
-    channels: SecureChannels,
+    pub(super) channels: SecureChannels,
     /// The index of the last configuration whose commit triggered a key rotation.
-    rotated_at_index: Index,
+    pub(super) rotated_at_index: Index,
     taps: BTreeMap<ServerPair, Tap>,
     /// The servers whose keys were stolen, with the key generation at the time of the theft.
     stolen: BTreeMap<ServerId, u32>,
@@ -90,42 +84,38 @@ impl Network {
                 security.injected += 1;
                 Ok(())
             }
-            Attack::Replay(_)
-            | Attack::Redirect { .. }
-            | Attack::Forge { .. }
-            | Attack::Hold(_)
-            | Attack::Release(_) => self.attack_messages(cx, hosts, attack, groups),
+            Attack::Replay(message) => self.attack_links(groups, &mut |network, ends| {
+                network.replay(cx, hosts, message.kind, ends, None)
+            }),
+            Attack::Redirect { message, .. } => self.attack_links(groups, &mut |network, ends| {
+                // The third group holds the new receivers.
+                let mut redirected = false;
+                for &to in groups.get(2).into_iter().flatten() {
+                    redirected |= network.replay(cx, hosts, message.kind, ends, Some(to));
+                }
+                redirected
+            }),
+            Attack::Forge { message, forgery } => self
+                .attack_links(groups, &mut |network, ends| {
+                    network.forge(cx, hosts, message.kind, ends, forgery)
+                }),
+            Attack::Hold(message) => self.attack_links(groups, &mut |network, ends| {
+                network.hold_latest(cx, message.kind, ends)
+            }),
+            Attack::Release(message) => self.attack_links(groups, &mut |network, ends| {
+                network.release_oldest(cx, message.kind, ends)
+            }),
         }
     }
 
-    /// Injects, holds or releases messages on each link from the first of `groups` to the second.
-    /// A third group holds the new receivers of a redirected message.
-    fn attack_messages(
+    fn attack_links(
         &mut self,
-        cx: &mut Context,
-        hosts: &[Host],
-        attack: &Attack,
         groups: &[Vec<ServerId>],
+        act: &mut dyn FnMut(&mut Network, ServerPair) -> bool,
     ) -> Result<(), SkipReason> {
         let mut changed = false;
         for ends in server_pairs(groups) {
-            changed |= match attack {
-                Attack::Replay(message) => self.replay(cx, hosts, message.kind, ends, None),
-                Attack::Redirect { message, .. } => {
-                    let mut redirected = false;
-                    for &to in groups.get(2).into_iter().flatten() {
-                        redirected |= self.replay(cx, hosts, message.kind, ends, Some(to));
-                    }
-                    redirected
-                }
-                Attack::Forge { message, forgery } => {
-                    self.forge(cx, hosts, message.kind, ends, forgery)
-                }
-                Attack::Hold(message) => self.hold_latest(cx, message.kind, ends),
-                Attack::Release(message) => self.release_oldest(cx, message.kind, ends),
-                // `attack` handles the other attacks itself.
-                _ => false,
-            };
+            changed |= act(self, ends);
         }
 
         if !changed {
@@ -139,94 +129,6 @@ impl Network {
         self.security
             .as_mut()
             .is_some_and(|security| !std::mem::take(&mut security.taps).is_empty())
-    }
-
-    /// Creates the security state if the settings enable protection or a rate limit.
-    pub(crate) fn init_transport_security(&mut self, cx: &Context) {
-        let is_limited = cx
-            .settings
-            .limit_override(ResourceLimit::MessagesPerSecond)
-            .is_some();
-        if is_limited || cx.settings.options.protection != Protection::Off {
-            self.security.get_or_insert_default();
-        }
-    }
-
-    /// Rotates the keys if the current event committed a new configuration, so that removed servers
-    /// are left with outdated keys.
-    #[inline]
-    pub(crate) fn rotate_keys_on_membership_change(&mut self, cx: &Context) {
-        let Some(security) = &mut self.security else {
-            return;
-        };
-
-        let committed = cx.event.notes.iter().filter_map(|(_, note)| match note {
-            Note::ConfigurationCommitted { index } => Some(*index),
-            _ => None,
-        });
-        if let Some(index) = committed.max()
-            && index > security.rotated_at_index
-        {
-            security.rotated_at_index = index;
-            security.channels.rotate_keys(cx.now);
-        }
-    }
-
-    /// Seals a newly sent message, and exposes it to the attacker.
-    pub(crate) fn seal_message(&mut self, cx: &Context, slot: u32, copy_of: Option<MessageId>) {
-        let protection = cx.settings.options.protection;
-        let original = copy_of.and_then(|id| self.queue.get(self.queue.find(id)?));
-        let inherited = original.map(|in_flight| (in_flight.seal.clone(), in_flight.tampering));
-        let (Some(security), Some(in_flight)) = (&mut self.security, self.queue.get_mut(slot))
-        else {
-            return;
-        };
-        let (Some(ends), Packet::Raft(_)) = (in_flight.id.servers(), &in_flight.packet) else {
-            return;
-        };
-
-        // The network made the duplicate, not the sender, so it gets no seal of its own.
-        if let Some((seal, tampering)) = inherited {
-            in_flight.seal = seal;
-            in_flight.tampering = tampering;
-            return;
-        }
-
-        if protection != Protection::Off {
-            in_flight.seal = Some(Box::new(security.channels.seal(protection, ends)));
-        }
-        security.intercept(in_flight, ends, protection);
-    }
-
-    /// Passes an arriving message through the receiver's defenses. Returns the reason for rejecting
-    /// it, or `None` if it is accepted.
-    ///
-    /// Accepting a message uses up its sequence number and a share of the rate limit. Rejecting one
-    /// uses up neither, so a rejected message can be verified again.
-    #[inline]
-    pub(crate) fn verify_arrival(&mut self, cx: &Context, slot: u32) -> Option<LossReason> {
-        // Most runs have no defenses, so only this check is inlined.
-        self.security.as_ref()?;
-        self.verify_message(cx, slot)
-    }
-
-    fn verify_message(&mut self, cx: &Context, slot: u32) -> Option<LossReason> {
-        let protection = cx.settings.options.protection;
-        let policy = ReceiverPolicy {
-            protection,
-            rate_limit: cx.settings.limit_override(ResourceLimit::MessagesPerSecond),
-        };
-
-        // A message queued at a slow server was already verified on arrival.
-        let in_flight = self
-            .queue
-            .get(slot)
-            .filter(|in_flight| !in_flight.was_queued)?;
-        let ends = in_flight.id.servers()?;
-
-        let security = self.security.as_mut()?;
-        let seal = in_flight.seal.as_deref();
-        security.channels.verify(&policy, seal, ends, cx.now)
     }
 
     /// Resends the last captured message of this kind, to its original receiver or to
@@ -260,7 +162,6 @@ impl Network {
         self.inject_message(cx, hosts, message, captured.seal, tampering)
     }
 
-    /// Injects a forged message. Returns `false` if the receiver is unknown.
     fn forge(
         &mut self,
         cx: &mut Context,
@@ -302,7 +203,7 @@ impl Network {
             return false;
         };
 
-        let number = FIRST_FORGED_NUMBER + security.injected;
+        let number = FIRST_INJECTED_NUMBER + security.injected;
         security.injected += 1;
         let from = Address::Server(message.from);
         let to = Address::Server(message.to);
@@ -408,7 +309,7 @@ impl TransportSecurity {
         changed
     }
 
-    fn intercept(
+    pub(super) fn intercept(
         &mut self,
         in_flight: &mut InFlightMessage,
         ends: ServerPair,

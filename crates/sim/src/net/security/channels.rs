@@ -32,7 +32,7 @@ pub(crate) struct SecureChannels {
 struct ChannelState {
     /// The sequence number of the last message sealed.
     last_sent: u64,
-    /// The highest sequence number received.
+    /// The highest sequence number that replay protection has accepted.
     highest: u64,
     /// Replay window: bit `i` is set if sequence number `highest - i` has been received.
     replay_window: u64,

@@ -17,9 +17,14 @@
 //! assert_eq!(coverage.get("role", "candidate", "king"), None);
 //! ```
 
-use raftworks_core::{Note, ReadKind, Role};
+mod decisions;
+
+use raftworks_core::{ReadKind, Role};
 use raftworks_sim::notation::{VERBS, kind_keyword, verb_index};
 use raftworks_sim::{Effect, Event, EventKind, LossReason, MESSAGE_KINDS, MessageId};
+
+pub use decisions::decision_labels;
+use decisions::{DECISIONS, decision_index};
 
 use crate::safety::PROPERTIES;
 
@@ -50,8 +55,12 @@ const ROLES: [Role; 4] = [
     Role::Leader,
 ];
 
-/// Labels of the per-verb counters, indexed by whether the action took effect.
+/// Labels of the per-verb counters.
 const ACTION_OUTCOMES: [&str; 2] = ["skipped", "done"];
+
+/// Positions in [`ACTION_OUTCOMES`].
+const SKIPPED: usize = 0;
+const DONE: usize = 1;
 
 const EVENTS: [&str; 10] = [
     "delivered",
@@ -81,6 +90,10 @@ const EFFECTS: [&str; 10] = [
 
 /// Labels of the near-miss counters, for reads that reached an already deposed leader.
 const NEAR_MISSES: [&str; 2] = ["index", "lease"];
+
+/// Positions in [`NEAR_MISSES`].
+const INDEX_READ: usize = 0;
+const LEASE_READ: usize = 1;
 
 // All counters are in one array, in which each group starts where the previous one ends.
 const MESSAGES_OFFSET: usize = 0;
@@ -129,7 +142,7 @@ impl Coverage {
             self.record_message(message, SENT);
         }
         for (_, note) in &event.notes {
-            self.counts[DECISIONS_OFFSET + decision(note) as usize] += 1;
+            self.counts[DECISIONS_OFFSET + decision_index(note)] += 1;
         }
         for effect in &event.effects {
             self.counts[EFFECTS_OFFSET + effect_index(effect)] += 1;
@@ -147,7 +160,8 @@ impl Coverage {
                 action, skipped, ..
             } => {
                 let row = ACTIONS_OFFSET + verb_index(action) * ACTION_OUTCOMES.len();
-                self.counts[row + usize::from(skipped.is_none())] += 1;
+                let outcome = if skipped.is_some() { SKIPPED } else { DONE };
+                self.counts[row + outcome] += 1;
             }
             _ => {}
         }
@@ -172,7 +186,12 @@ impl Coverage {
 
     /// Counts a read that would have been stale if the deposed leader had served it locally.
     pub(crate) fn record_near_miss(&mut self, kind: ReadKind) {
-        self.counts[NEAR_MISSES_OFFSET + usize::from(kind == ReadKind::Lease)] += 1;
+        let position = if kind == ReadKind::Lease {
+            LEASE_READ
+        } else {
+            INDEX_READ
+        };
+        self.counts[NEAR_MISSES_OFFSET + position] += 1;
     }
 
     /// Adds the counts from `other` to this one.
@@ -213,9 +232,9 @@ impl Coverage {
             LossReason::RateLimited,
         ];
         reasons.map(|reason| {
-            self.items()
-                .filter(|item| item.group == "message" && item.qualifier == reason.name())
-                .map(|item| item.count)
+            self.counts[MESSAGES_OFFSET..DECISIONS_OFFSET]
+                .chunks_exact(DELIVERY_OUTCOMES.len())
+                .map(|outcomes| outcomes[FIRST_LOSS + loss_index(reason)])
                 .sum()
         })
     }
@@ -228,13 +247,6 @@ impl Coverage {
     }
 }
 
-/// Returns the name and reason of the decision that `note` describes. The reason is empty if there
-/// is only one.
-pub fn decision_labels(note: &Note) -> (&'static str, &'static str) {
-    DECISIONS[decision(note) as usize]
-}
-
-/// Returns the group, name and qualifier of the counter at `index`.
 fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
     if index < DECISIONS_OFFSET {
         let kind = MESSAGE_KINDS[index / DELIVERY_OUTCOMES.len()];
@@ -330,99 +342,6 @@ fn effect_index(effect: &Effect) -> usize {
         Effect::Invoked { .. } => 8,
         Effect::Refused { .. } => 9,
     }
-}
-
-/// Generates the `Decision` enum, its labels and the mapping from notes out of one table.
-macro_rules! decisions {
-    ($($variant:ident: $pattern:pat => $name:literal, $why:literal;)*) => {
-        /// A Raft decision, distinguished by its reason.
-        #[derive(Clone, Copy)]
-        enum Decision {
-            $($variant,)*
-        }
-
-        const DECISIONS: &[(&str, &str)] = &[$(($name, $why),)*];
-
-        fn decision(note: &Note) -> Decision {
-            use raftworks_core::{
-                AppendRefusal, CommitReason, ElectionReason, StepDownReason, TimerReason,
-                TransferEnd, VoteRefusal,
-            };
-            match note {
-                $($pattern => Decision::$variant,)*
-            }
-        }
-    };
-}
-
-decisions! {
-    ElectionTimedOut: Note::ElectionStarted { reason: ElectionReason::TimedOut, .. } => "election-started", "timed-out";
-    ElectionNoWinner: Note::ElectionStarted { reason: ElectionReason::NoWinner, .. } => "election-started", "no-winner";
-    ElectionAsked: Note::ElectionStarted { reason: ElectionReason::Asked, .. } => "election-started", "asked";
-    ElectionTransfer: Note::ElectionStarted { reason: ElectionReason::Transfer { .. }, .. } => "election-started", "transfer";
-    ElectionPreVoteWon: Note::ElectionStarted { reason: ElectionReason::PreVoteWon, .. } => "election-started", "pre-vote-won";
-    PreElection: Note::PreElectionStarted { .. } => "pre-election-started", "";
-    PreVoteGranted: Note::PreVoteGranted { .. } => "pre-vote-granted", "";
-    PreVoteStale: Note::PreVoteRefused { reason: VoteRefusal::StaleTerm { .. }, .. } => "pre-vote-refused", "stale-term";
-    PreVoteGiven: Note::PreVoteRefused { reason: VoteRefusal::AlreadyVoted { .. }, .. } => "pre-vote-refused", "already-voted";
-    PreVoteBehind: Note::PreVoteRefused { reason: VoteRefusal::LogBehind { .. }, .. } => "pre-vote-refused", "log-behind";
-    PreVoteLeading: Note::PreVoteRefused { reason: VoteRefusal::Leading, .. } => "pre-vote-refused", "leading";
-    PreVoteAlive: Note::PreVoteRefused { reason: VoteRefusal::LeaderAlive { .. }, .. } => "pre-vote-refused", "leader-alive";
-    PreVotePromised: Note::PreVoteRefused { reason: VoteRefusal::LeasePromised { .. }, .. } => "pre-vote-refused", "lease-promised";
-    PreVoteCounted: Note::PreVoteCounted { .. } => "pre-vote-counted", "";
-    VoteGranted: Note::VoteGranted { .. } => "vote-granted", "";
-    VoteStale: Note::VoteRefused { reason: VoteRefusal::StaleTerm { .. }, .. } => "vote-refused", "stale-term";
-    VoteGiven: Note::VoteRefused { reason: VoteRefusal::AlreadyVoted { .. }, .. } => "vote-refused", "already-voted";
-    VoteBehind: Note::VoteRefused { reason: VoteRefusal::LogBehind { .. }, .. } => "vote-refused", "log-behind";
-    VoteLeading: Note::VoteRefused { reason: VoteRefusal::Leading, .. } => "vote-refused", "leading";
-    VoteAlive: Note::VoteRefused { reason: VoteRefusal::LeaderAlive { .. }, .. } => "vote-refused", "leader-alive";
-    VotePromised: Note::VoteRefused { reason: VoteRefusal::LeasePromised { .. }, .. } => "vote-refused", "lease-promised";
-    VoteCounted: Note::VoteCounted { .. } => "vote-counted", "";
-    LeaderElected: Note::LeaderElected { .. } => "leader-elected", "";
-    LeaderRecognized: Note::LeaderRecognized { .. } => "leader-recognized", "";
-    TermAdopted: Note::TermAdopted { .. } => "term-adopted", "";
-    DownHigherTerm: Note::SteppedDown { reason: StepDownReason::HigherTerm { .. }, .. } => "stepped-down", "higher-term";
-    DownLeaderExists: Note::SteppedDown { reason: StepDownReason::LeaderExists { .. }, .. } => "stepped-down", "leader-exists";
-    DownNoQuorum: Note::SteppedDown { reason: StepDownReason::NoQuorum, .. } => "stepped-down", "no-quorum";
-    DownRemoved: Note::SteppedDown { reason: StepDownReason::Removed { .. }, .. } => "stepped-down", "removed";
-    DownOthersCanLead: Note::SteppedDown { reason: StepDownReason::OthersCanLead, .. } => "stepped-down", "others-can-lead";
-    DownNotMember: Note::SteppedDown { reason: StepDownReason::NotMember, .. } => "stepped-down", "not-member";
-    EntriesAppended: Note::EntriesAppended { .. } => "entries-appended", "";
-    EntriesRemoved: Note::EntriesRemoved { .. } => "entries-removed", "";
-    AppendStale: Note::AppendRefused { reason: AppendRefusal::StaleTerm { .. }, .. } => "append-refused", "stale-term";
-    AppendTooShort: Note::AppendRefused { reason: AppendRefusal::TooShort { .. }, .. } => "append-refused", "too-short";
-    AppendMismatch: Note::AppendRefused { reason: AppendRefusal::TermMismatch { .. }, .. } => "append-refused", "term-mismatch";
-    MatchAdvanced: Note::MatchAdvanced { .. } => "match-advanced", "";
-    NextMovedBack: Note::NextMovedBack { .. } => "next-moved-back", "";
-    CommitMajority: Note::CommitAdvanced { reason: CommitReason::Majority, .. } => "commit-advanced", "majority";
-    CommitLeaderSaid: Note::CommitAdvanced { reason: CommitReason::LeaderSaid { .. }, .. } => "commit-advanced", "leader-said";
-    CommitWithheld: Note::CommitWithheld { .. } => "commit-withheld", "";
-    FollowerRegressed: Note::FollowerRegressed { .. } => "follower-regressed", "";
-    ConfigurationAppended: Note::ConfigurationAppended { .. } => "configuration-appended", "";
-    ConfigurationFellBack: Note::ConfigurationFellBack { .. } => "configuration-fell-back", "";
-    ConfigurationCommitted: Note::ConfigurationCommitted { .. } => "configuration-committed", "";
-    CaughtUp: Note::CaughtUp { .. } => "caught-up", "";
-    TransferStarted: Note::TransferStarted { .. } => "transfer-started", "";
-    TransferAsked: Note::TransferAsked { .. } => "transfer-asked", "";
-    TransferTimedOut: Note::TransferEnded { end: TransferEnd::TimedOut, .. } => "transfer-ended", "timed-out";
-    TransferReplaced: Note::TransferEnded { end: TransferEnd::Replaced, .. } => "transfer-ended", "replaced";
-    SnapshotTaken: Note::SnapshotTaken { .. } => "snapshot-taken", "";
-    SnapshotStarted: Note::SnapshotStarted { .. } => "snapshot-started", "";
-    SnapshotSent: Note::SnapshotSent { .. } => "snapshot-sent", "";
-    SnapshotKept: Note::SnapshotInstalled { kept_log: true, .. } => "snapshot-installed", "log-kept";
-    SnapshotReplaced: Note::SnapshotInstalled { kept_log: false, .. } => "snapshot-installed", "log-replaced";
-    ReadWaits: Note::ReadWaits { .. } => "read-waits", "";
-    ReadConfirmed: Note::ReadConfirmed { .. } => "read-confirmed", "";
-    ReadRefused: Note::ReadRefused { .. } => "read-refused", "";
-    TimerStarted: Note::TimerReset { reason: TimerReason::Started, .. } => "timer-reset", "started";
-    TimerElection: Note::TimerReset { reason: TimerReason::ElectionStarted, .. } => "timer-reset", "election-started";
-    TimerVote: Note::TimerReset { reason: TimerReason::VoteGranted, .. } => "timer-reset", "vote-granted";
-    TimerLeader: Note::TimerReset { reason: TimerReason::HeardFromLeader, .. } => "timer-reset", "heard-from-leader";
-    TimerVoteRefused: Note::TimerReset { reason: TimerReason::VoteRefused, .. } => "timer-reset", "vote-refused";
-    TimerDown: Note::TimerReset { reason: TimerReason::SteppedDown, .. } => "timer-reset", "stepped-down";
-    TimerCounted: Note::TimerReset { reason: TimerReason::CountedAsVoter, .. } => "timer-reset", "counted-as-voter";
-    TimerGaveWay: Note::TimerReset { reason: TimerReason::GaveWay, .. } => "timer-reset", "gave-way";
-    TimerSlowVote: Note::TimerReset { reason: TimerReason::SlowVote, .. } => "timer-reset", "slow-vote";
 }
 
 #[cfg(test)]

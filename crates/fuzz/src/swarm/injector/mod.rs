@@ -7,19 +7,24 @@
 //!
 //! No combination is written by hand. Each seed watches a random subset of the triggers and pairs
 //! each with a random type of fault.
+//!
+//! - `triggers`: the reactions to events.
+//! - `late_messages`: the arrival of held messages.
+//! - `quorum_loss`: a permanent loss of quorum.
+
+mod late_messages;
+mod quorum_loss;
+mod triggers;
 
 use std::collections::VecDeque;
-use std::mem::{Discriminant, discriminant};
 
-use raftworks_core::{Note, ServerId, Term, Time};
+use raftworks_core::{ServerId, Time};
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{
-    Action, ClusterSettings, DiskFault, Effect, EventKind, Fault, Host, MemberSettings, MessageId,
-    MessageKind, ReplyKind, Selector,
-};
+use raftworks_sim::{Action, ClusterSettings, EventKind, Fault, Host, Selector};
 
-use super::faults::{FAULT_KINDS, FaultGenerator, FaultKind, Focus, select};
-use super::membership;
+use self::late_messages::HeldMessage;
+use self::triggers::Reaction;
+use super::faults::{FAULT_KINDS, FaultGenerator, FaultKind, Focus};
 use super::rng::SwarmRng;
 
 /// Maximum number of faults in one run, which keeps its scenario within the parser's step limit.
@@ -28,28 +33,19 @@ const MAX_FAULTS: u64 = 400;
 /// Maximum number of tries to inject a fault at a tick. Not every kind is possible in every state.
 const ATTEMPTS_PER_TICK: usize = 3;
 
-/// Share of the runs that probe for stale reads.
+/// Share of the runs that probe for stale reads, among those that may.
 const PROBING_RUNS_PERCENT: u64 = 70;
-/// Share of the runs with leases whose clocks drift from the start.
+/// Share of the runs with leases that attempt clock faults right at the start.
 const DRIFTING_RUNS_PERCENT: u64 = 40;
-/// Share of the runs that attempt a permanent loss of quorum, among those that may.
-const QUORUM_LOSS_RUNS_PERCENT: u64 = 5;
 
-/// Share of the kinds of message that a run reacts to by holding them, if it holds any.
-const HELD_KINDS_PERCENT: u64 = 30;
-/// Probability that a reaction is skipped although it is due.
-const SKIPPED_REACTION_PERCENT: u64 = 25;
-/// Probability that a reaction keeps its usual kind of fault instead of drawing one.
-const USUAL_REACTION_PERCENT: u64 = 70;
-/// Probability that a burst keeps the kind of its previous fault instead of drawing one.
+/// Probability that a burst after a fault keeps its kind instead of drawing one.
 const SAME_KIND_BURST_PERCENT: u64 = 30;
 /// Probability that a repair gets the same chance to start a burst as a fault does.
 const BURST_AFTER_REPAIR_PERCENT: u64 = 40;
-/// Probability that a held message is delivered at a moment when it is easily misread.
-const STALE_DELIVERY_PERCENT: u64 = 40;
 /// Share of the crashes after which the servers restart almost at once.
 const QUICK_RESTART_PERCENT: u64 = 40;
-/// Probability that the duration of a fault is unrelated to the run's [`Pace`].
+/// Probability that the duration of a fault ignores the run's [`Pace`]. Held messages and quick
+/// restarts have durations of their own.
 const ATYPICAL_DURATION_PERCENT: u64 = 25;
 
 /// A source of faults for one run.
@@ -117,35 +113,6 @@ impl Pace {
     }
 }
 
-/// A kind of event that a fault can be aimed at.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Trigger {
-    /// A server has made a Raft decision, such as granting a vote.
-    Decision(Discriminant<Note>),
-    /// A server has sent a message to another.
-    Sent(MessageKind),
-    /// A step of the scenario has run, such as an earlier fault or repair.
-    Action(Discriminant<Action>),
-    /// A state machine or a client has done something, such as applying an entry.
-    Effect(Discriminant<Effect>),
-}
-
-/// A run's response to one trigger.
-#[derive(Clone, Copy, Debug)]
-struct Reaction {
-    trigger: Trigger,
-    /// The usual fault, or `None` if the run ignores this trigger.
-    kind: Option<FaultKind>,
-    last_seen: Time,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct HeldMessage {
-    id: MessageId,
-    /// The receiver's term and incarnation when the message was held.
-    epoch: Option<(Term, u32)>,
-}
-
 #[derive(Clone, Debug)]
 enum Task {
     /// Injects a fault without a trigger, and plans the next one.
@@ -197,18 +164,6 @@ impl FaultInjector {
         injector
     }
 
-    /// Makes held messages the most frequent fault, and follows each with a second fault.
-    pub(super) fn focus_on_late_messages(&mut self, is_allowed: impl Fn(FaultKind) -> bool) {
-        if !is_allowed(FaultKind::Hold) {
-            return;
-        }
-        let holds = self.kinds.len().max(1);
-        self.kinds.extend((0..holds).map(|_| FaultKind::Hold));
-
-        let kinds = [FaultKind::Crash, FaultKind::Election, FaultKind::Partition];
-        self.second_faults = kinds.into_iter().filter(|&kind| is_allowed(kind)).collect();
-    }
-
     /// Returns a duration that suits the pace of the faults, in microseconds.
     pub(super) fn choose_duration_us(&mut self) -> u64 {
         500_000 + self.pace.period_us * self.rng.choose([30, 100])
@@ -226,14 +181,6 @@ impl FaultInjector {
             _ => &[],
         });
         repairs.filter(|action| matches!(action, Action::Switch(_)))
-    }
-
-    /// For some seeds, plans a permanent loss of quorum before `until`.
-    pub(super) fn plan_loss_of_quorum(&mut self, until: Time) {
-        if self.rng.percent(QUORUM_LOSS_RUNS_PERCENT) {
-            let time = Time(self.rng.between(until.0 / 4, until.0));
-            self.plan(time, Task::Outage);
-        }
     }
 
     /// Returns the action to perform before the world's next event, if one is due before `until`.
@@ -268,118 +215,6 @@ impl FaultInjector {
         }
     }
 
-    /// Looks for triggers in the world's last event.
-    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
-        let Some(event) = world.last_event() else {
-            return;
-        };
-        let at = |server| Focus {
-            server: Some(server),
-            message: None,
-        };
-
-        for (server, note) in &event.notes {
-            self.react(world, Trigger::Decision(discriminant(note)), at(*server));
-            if self.probes && matches!(note, Note::LeaderElected { .. }) {
-                self.plan(event.time, Task::Inject(FaultKind::Probe, at(*server)));
-            }
-        }
-
-        for &id in &event.sent {
-            if let Some((from, to)) = id.servers() {
-                // Alternate between the sender and the receiver, without using up a random number.
-                let focus = Focus {
-                    server: Some(if id.number % 2 == 0 { from } else { to }),
-                    message: Some(id),
-                };
-                self.react(world, Trigger::Sent(id.kind), focus);
-                self.deliver_stale_message(world, id);
-            }
-        }
-
-        for effect in &event.effects {
-            let focus = Focus::default();
-            self.react(world, Trigger::Effect(discriminant(effect)), focus);
-            if let Effect::Completed { reply, .. } = effect
-                && self.probes
-                && *reply == ReplyKind::Done
-            {
-                self.plan(event.time, Task::Inject(FaultKind::Probe, focus));
-            }
-        }
-
-        if let EventKind::Acted { action, .. } = &event.kind {
-            self.react(world, Trigger::Action(discriminant(action)), self.focus);
-        }
-    }
-
-    /// Sometimes delivers a held message just as its receiver, having since restarted or changed
-    /// terms, contacts the sender again. That is when it is most easily mistaken for a current one.
-    fn deliver_stale_message(&mut self, world: &ScenarioWorld, sent: MessageId) {
-        let is_stale = |held: &HeldMessage| {
-            (held.id.to, held.id.from) == (sent.from, sent.to)
-                && held.id.kind.is_reply() != sent.kind.is_reply()
-                && held.epoch != receiver_epoch(world, held.id)
-        };
-        if let Some(index) = self.held.iter().position(is_stale)
-            && self.rng.percent(STALE_DELIVERY_PERCENT)
-        {
-            let stale = self.held.remove(index);
-            let deliver = Action::Fault(Fault::Deliver(stale.id));
-            let task = Task::Repair(vec![deliver], self.focus);
-            self.plan(world.now(), task);
-        }
-    }
-
-    fn react(&mut self, world: &ScenarioWorld, trigger: Trigger, focus: Focus) {
-        let known = self
-            .reactions
-            .iter()
-            .position(|known| known.trigger == trigger);
-        let index = known.unwrap_or_else(|| self.add_reaction(trigger));
-        let reaction = &mut self.reactions[index];
-        let Some(usual) = reaction.kind else {
-            return;
-        };
-
-        // React in proportion to the time since the last occurrence, so that a frequent trigger
-        // causes no more faults than a rare one.
-        let now = world.now();
-        let gap_us = now.0 - reaction.last_seen.0;
-        reaction.last_seen = now;
-        let interval_us = 8 * self.pace.period_us;
-        let is_due = self.rng.between(1, interval_us) <= gap_us;
-        if !is_due || self.rng.percent(SKIPPED_REACTION_PERCENT) {
-            return;
-        }
-
-        let kind = self.usually(usual, USUAL_REACTION_PERCENT);
-        let delay_us = match kind {
-            FaultKind::Hold | FaultKind::Message if focus.message.is_some() => 0,
-            _ => self.short_delay_us(world),
-        };
-        self.plan(now.after_us(delay_us), Task::Inject(kind, focus));
-    }
-
-    /// Decides how the run responds to a trigger that it has not seen before. Returns its index.
-    fn add_reaction(&mut self, trigger: Trigger) -> usize {
-        let holds = matches!(trigger, Trigger::Sent(_)) && self.kinds.contains(&FaultKind::Hold);
-        let kind = if holds && self.rng.percent(HELD_KINDS_PERCENT) {
-            Some(FaultKind::Hold)
-        } else if self.rng.percent(self.pace.watched_percent) {
-            self.rng.pick(&self.kinds)
-        } else {
-            None
-        };
-
-        self.reactions.push(Reaction {
-            trigger,
-            kind,
-            last_seen: Time(0),
-        });
-        self.reactions.len() - 1
-    }
-
     /// Returns `kind` with a probability of `percent`%, and otherwise any enabled kind.
     fn usually(&mut self, kind: FaultKind, percent: u64) -> FaultKind {
         let Some(other) = self.rng.pick(&self.kinds) else {
@@ -410,8 +245,8 @@ impl FaultInjector {
             Task::Tick => self.tick(world, now),
             Task::Inject(kind, focus) => self.inject(world, now, kind, focus),
             Task::Repair(actions, focus) => self.repair(world, now, actions, focus),
-            Task::Outage => self.outage(now),
-            Task::Force => self.force(world),
+            Task::Outage => self.start_outage(now),
+            Task::Force => self.force_configuration(world),
         }
     }
 
@@ -472,8 +307,7 @@ impl FaultInjector {
         self.fault_count += 1;
         self.ready.extend(injection.actions);
         if let [Action::Release(id)] = injection.repairs[..] {
-            let epoch = receiver_epoch(world, id);
-            self.held.push(HeldMessage { id, epoch });
+            self.held.push(HeldMessage::new(world, id));
         }
 
         if !injection.repairs.is_empty() {
@@ -509,35 +343,6 @@ impl FaultInjector {
         self.plan(now.after_us(duration_us), Task::Repair(repairs, self.focus));
     }
 
-    /// Plans a fault for just after the arrival of a held message, if `repairs` let it continue.
-    fn follow_late_message(&mut self, world: &ScenarioWorld, now: Time, repairs: &[Action]) {
-        if self.second_faults.is_empty() {
-            return;
-        }
-
-        let (id, transit_us) = match repairs {
-            [Action::Fault(Fault::Deliver(id))] => (*id, 0),
-            [Action::Release(id)] => {
-                let Some(message) = world.in_flight_message(*id) else {
-                    return;
-                };
-                let held_at = message.held_at.unwrap_or(now);
-                (*id, message.arrives_at.0.saturating_sub(held_at.0))
-            }
-            _ => return,
-        };
-
-        let Some(kind) = self.rng.pick(&self.second_faults) else {
-            return;
-        };
-        let focus = Focus {
-            server: id.servers().map(|(_, to)| to),
-            message: None,
-        };
-        let delay_us = transit_us + 1 + self.short_delay_us(world);
-        self.plan(now.after_us(delay_us), Task::Inject(kind, focus));
-    }
-
     /// Sometimes plans another fault right away, often of the same kind and on the same server.
     fn continue_burst(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind) {
         if self.rng.percent(self.pace.burst_percent) {
@@ -565,59 +370,10 @@ impl FaultInjector {
             self.plan(now, repair);
         }
     }
-
-    /// Restarts all servers, so that `newest` selects the most up-to-date log on any disk.
-    fn outage(&mut self, now: Time) {
-        self.ready.extend([
-            Action::Crash(Selector::All),
-            Action::Fault(Fault::Disk {
-                target: Selector::All,
-                fault: DiskFault::Healthy,
-            }),
-            Action::Restart(Selector::All),
-        ]);
-        // Unlike `plan`, this puts the task ahead of the others that are due.
-        self.agenda.push((now, Task::Force));
-    }
-
-    /// Forces a configuration of some survivors on one of them, and crashes the other servers.
-    fn force(&mut self, world: &ScenarioWorld) {
-        // The newest log may be lost, or on a survivor that the operator cannot reach.
-        let newest = world.resolve(&Selector::Newest);
-        let candidates = if self.rng.percent(50) {
-            &newest
-        } else {
-            &self.servers
-        };
-        let Some(chosen) = self.rng.pick(candidates) else {
-            return;
-        };
-        let Some(survivors) = membership::survivors(&mut self.rng, world, chosen) else {
-            return;
-        };
-
-        self.may_lose_entries = !newest.contains(&chosen);
-        let mut lost = std::mem::replace(&mut self.servers, survivors.clone());
-        lost.retain(|id| !survivors.contains(id));
-
-        let members = MemberSettings {
-            voters: survivors,
-            ..MemberSettings::default()
-        };
-        let on = chosen.into();
-        self.ready.push_back(Action::ForceMembers { members, on });
-        self.ready.push_back(Action::Crash(select(&lost)));
-
-        // The lost servers must never return.
-        for (_, task) in &mut self.agenda {
-            if let Task::Repair(actions, _) = task {
-                actions.retain(|action| !matches!(action, Action::Restart(_)));
-            }
-        }
-    }
 }
 
-/// Enables a random subset of the allowed kinds of fault, and repeats each according to its weight.
+/// Enables a random subset of the allowed kinds of fault, and repeats each a random multiple of its
+/// weight.
 fn choose_kinds(rng: &mut SwarmRng, is_allowed: impl Fn(FaultKind) -> bool) -> Vec<FaultKind> {
     // A kind with the base weight is enabled with the base probability, and a heavier one more
     // often.
@@ -645,11 +401,6 @@ fn earliest_step_time(world: &ScenarioWorld) -> Time {
         Some(EventKind::Acted { .. }) => world.now(),
         _ => world.now().after_us(1),
     }
-}
-
-fn receiver_epoch(world: &ScenarioWorld, message: MessageId) -> Option<(Term, u32)> {
-    let receiver = world.host(message.servers()?.1)?;
-    Some((receiver.node().term(), receiver.incarnation()))
 }
 
 /// Returns whether a repair still has something to repair.

@@ -24,31 +24,21 @@
 //! [numbered](World::external_requests) in order of arrival. A leader has a [`Duty`] to answer them
 //! once it has committed an entry of its term, and no other action has occurred for a while.
 
-use raftworks_core::{Config, Index, Role, ServerId, Term, Time};
+mod deadline;
+mod healthy;
+mod time_limit;
+
+use raftworks_core::{Index, Role, ServerId, Term, Time};
 use raftworks_sim::host::ExternalNode;
-use raftworks_sim::{
-    Client, ClientId, Host, Invocation, PendingOperation, ReadMode, SimNode, World,
-};
+use raftworks_sim::{Client, ClientId, Host, Invocation, PendingOperation, ReadMode, World};
 
-use super::guarantee::has_healthy_disk;
-use super::{
-    Excuse, LivenessFailure, LivenessRequirement, LivenessVerdict, Operation, RequirementResult,
-};
-
-/// The number of maximum election timeouts that a cluster gets to elect a leader.
-const ELECTION_ROUNDS: u64 = 30;
-
-/// The largest ratio of the shortest election timeout to the width of the range that guarantees a
-/// leader. A healed latency is at most 1% of that timeout, so such a range spans ten latencies.
-const MAX_NARROWNESS: u64 = 10;
+use self::healthy::healthy_group;
+use self::time_limit::limit_us;
+use super::{Excuse, LivenessRequirement, LivenessVerdict, Operation, RequirementResult};
 
 /// The number of maximum election timeouts without an action after which a leader must answer every
 /// request. Until then, it may still be busy with a transfer or a membership change.
 const QUIET_ROUNDS: u64 = 4;
-
-/// The most entries for which the time limit allows a follower to catch up. The number of entries
-/// is a node's own claim, so it must not make the check endless.
-const MAX_CATCH_UP_ENTRIES: u64 = 10_000;
 
 /// The liveness check for one stretch of a recovery phase without further actions.
 #[derive(Clone, Debug)]
@@ -229,9 +219,7 @@ impl ExternalLiveness {
         if let Some(leader) = reported.or_else(|| self.presumed_leader(world)) {
             self.watch_writes(world, leader);
             if let Some(written) = self.written
-                && self.laggards(world, leader, written.index).next().is_none()
-                && self.unanswered(leader).is_none()
-                && self.owed_read(world).is_none()
+                && self.is_settled(world, leader, written)
             {
                 return self.decide(vec![
                     met(LivenessRequirement::Leader, written.time),
@@ -244,6 +232,12 @@ impl ExternalLiveness {
         if now > self.since.after_us(self.limit_us) {
             self.on_deadline(world);
         }
+    }
+
+    fn is_settled(&self, world: &World, leader: &Host, written: Written) -> bool {
+        self.laggards(world, leader, written.index).next().is_none()
+            && self.unanswered(leader).is_none()
+            && self.owed_read(world).is_none()
     }
 
     /// Notes when the writes from before the start have completed. Later requests are no part of
@@ -260,43 +254,6 @@ impl ExternalLiveness {
         if let Some(duty) = &mut self.duty {
             duty.until = Some(highest_pending(leader));
         }
-    }
-
-    /// Decides whether a cluster that has not recovered in time has failed.
-    fn on_deadline(&mut self, world: &World) {
-        if self.is_recent(self.disrupted_at) {
-            return self.excuse(Excuse::RemovedServer);
-        }
-        // A membership change may have ended the guarantee since the check began.
-        if !self.has_quorum(world) {
-            return self.excuse(Excuse::NoQuorum);
-        }
-
-        // The user's write may be queued behind a read, which need not complete unless it is owed.
-        let shows_no_leader =
-            !reports_status(world) && self.written.is_none() && self.owed_read(world).is_none();
-        if shows_no_leader && !self.has_pending_write(world) {
-            return self.decide_unobservable();
-        }
-
-        let has_fixed_timeout = |host: &Host| election_rounds(host.node().config()).is_none();
-        if self.hosts(world).any(has_fixed_timeout) {
-            // The time that the elections took does not count against their winner.
-            if self.leader(world).is_some() && self.led_us < self.limit_us {
-                return;
-            }
-            let may_campaign = shows_no_leader || self.is_recent(self.new_term_at);
-            if may_campaign && self.led_us < self.limit_us / 2 {
-                return self.excuse(Excuse::SlowElection);
-            }
-        }
-
-        let (requirement, failure) = self.missed_requirement(world);
-        self.decide(vec![RequirementResult {
-            requirement,
-            met_at: None,
-            failure: Some(failure),
-        }]);
     }
 
     /// Ends the tenure at any sign of an election, and begins the next as soon as possible.
@@ -379,59 +336,6 @@ impl ExternalLiveness {
         self.healthy.iter().filter_map(|&id| world.host(id))
     }
 
-    /// Returns whether the healthy servers suffice for progress.
-    fn has_quorum(&self, world: &World) -> bool {
-        self.healthy.len() == world.hosts().len() || self.is_agreed_quorum(world)
-    }
-
-    /// Returns whether the healthy servers all use one configuration, and are a quorum of it.
-    fn is_agreed_quorum(&self, world: &World) -> bool {
-        // A server that is still joining has no configuration to disagree with.
-        let mut joined = self
-            .hosts(world)
-            .map(|host| host.node().configuration())
-            .filter(|configuration| configuration.members().is_some());
-        let Some(first) = joined.next() else {
-            return false;
-        };
-
-        // With a declared `commit_quorum`, either kind of quorum can be the larger one.
-        let is_healthy = |id| self.healthy.contains(&id);
-        let is_quorum = first.missing(is_healthy).is_empty() && first.is_quorum(is_healthy);
-        is_quorum && joined.all(|other| other == first)
-    }
-
-    /// Returns the only healthy leader of a term that a quorum of healthy servers shares.
-    fn leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
-        let leaders = self
-            .healthy
-            .iter()
-            .filter_map(|&id| world.host(id))
-            .filter(|host| host.is_leader());
-        let leader = leaders.clone().max_by_key(|host| host.node().term())?;
-
-        let claimants = leaders.filter(|host| host.node().term() == leader.node().term());
-        let follows = |id| {
-            self.hosts(world)
-                .any(|host| host.id() == id && host.node().term() == leader.node().term())
-        };
-        if claimants.count() > 1 || !leader.node().configuration().missing(follows).is_empty() {
-            return None;
-        }
-        Some(leader)
-    }
-
-    /// Returns the server that has applied the most, once the user's write has completed.
-    fn presumed_leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
-        if user(world).completed() < self.user_target? {
-            return None;
-        }
-        self.healthy
-            .iter()
-            .filter_map(|&id| world.host(id))
-            .max_by_key(|host| host.node().last_applied())
-    }
-
     /// Returns whether a write from before the start is pending. Reads do not count, because a
     /// leader without a no-op entry cannot serve them until the next write.
     fn has_pending_write(&self, world: &World) -> bool {
@@ -444,18 +348,6 @@ impl ExternalLiveness {
                 && client.in_flight().iter().any(is_old_write)
         };
         world.clients().iter().zip(&self.sequences).any(is_waiting)
-    }
-
-    /// Returns the healthy members of the leader's configuration that have not applied `index`.
-    fn laggards<'a>(
-        &'a self,
-        world: &'a World,
-        leader: &'a Host,
-        index: Index,
-    ) -> impl Iterator<Item = &'a Host> {
-        self.hosts(world).filter(move |host| {
-            leader.node().configuration().contains(host.id()) && host.node().last_applied() < index
-        })
     }
 
     /// Adds up the time with a leader, and notes the start of a new term.
@@ -477,7 +369,7 @@ impl ExternalLiveness {
     }
 
     /// Notes when a removed server starts an election. A candidate counts as removed if a server
-    /// that keeps up with its terms does not list it as a voter.
+    /// that has joined and keeps up with its terms does not list it as a voter.
     fn watch_for_disruption(&mut self, world: &World) {
         let is_new_candidate = |host: &&Host| {
             host.node().role() == Role::Candidate && host.node().term() > self.highest_term
@@ -501,88 +393,6 @@ impl ExternalLiveness {
         }
     }
 
-    /// Returns whether `time` is in the second half of the time limit.
-    fn is_recent(&self, time: Option<Time>) -> bool {
-        time > Some(self.since.after_us(self.limit_us / 2))
-    }
-
-    /// Returns a server that has left its configuration, and one that is behind and still counts
-    /// it as a voter. If the first does not campaign, neither may be able to win (dissertation
-    /// §4.2.2).
-    fn removed_voter(&self, world: &World) -> Option<(ServerId, ServerId)> {
-        let reports_log = world.capabilities()?.reports_log;
-        let commit = |host: &Host| host.node().commit_index();
-        let is_older = |host: &Host, other: &Host| {
-            if reports_log {
-                return host.node().log().last() < other.node().log().last();
-            }
-            let last = |host: &Host| host.node().external().map(|node| node.status.last_index);
-            (commit(host), last(host)) < (commit(other), last(other))
-        };
-
-        let pairs = self
-            .hosts(world)
-            .filter(|host| !host.node().configuration().is_voter(host.id()))
-            .filter_map(|removed| {
-                let behind = self.hosts(world).filter(|other| {
-                    other.node().configuration().is_voter(removed.id()) && is_older(other, removed)
-                });
-                Some((removed, behind.max_by_key(|host| commit(host))?))
-            });
-
-        // Servers that were removed long ago also qualify, so prefer the best informed.
-        let (removed, behind) = pairs.max_by_key(|(removed, _)| commit(removed))?;
-        Some((removed.id(), behind.id()))
-    }
-
-    /// Returns the earliest stage of recovery that has failed, because the later ones depend on it.
-    fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
-        let owed_read = self.owed_read(world);
-        if reports_status(world) && !self.is_recent(self.led_at) && owed_read.is_none() {
-            let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
-            let failure = LivenessFailure::Leader {
-                within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
-                returns: None,
-                roles: self.hosts(world).map(role).collect(),
-                removed_voter: self.removed_voter(world),
-            };
-            return (LivenessRequirement::Leader, failure);
-        }
-
-        if let Some(read) = owed_read
-            && !self.has_pending_write(world)
-        {
-            let server = self.leader(world).map_or(read.target, Host::id);
-            let failure = LivenessFailure::Operation(Operation::Read(server));
-            return (LivenessRequirement::Responses, failure);
-        }
-
-        let Some(Written { index: last, .. }) = self.written else {
-            let failure = LivenessFailure::Responses {
-                since: self.since,
-                within_us: self.limit_us,
-            };
-            return (LivenessRequirement::Responses, failure);
-        };
-
-        if let Some(leader) = self.leader(world)
-            && self.laggards(world, leader, last).next().is_none()
-            && let Some(operation) = self.unanswered(leader)
-        {
-            return (
-                LivenessRequirement::Responses,
-                LivenessFailure::Operation(operation),
-            );
-        }
-
-        let applied = self
-            .hosts(world)
-            .map(|host| (host.id(), host.node().last_applied()))
-            .collect();
-        let failure = LivenessFailure::Convergence { last, applied };
-        (LivenessRequirement::Convergence, failure)
-    }
-
     /// Ends the check without requiring anything.
     fn excuse(&mut self, excuse: Excuse) {
         self.verdict = Some(LivenessVerdict {
@@ -591,7 +401,6 @@ impl ExternalLiveness {
         });
     }
 
-    /// Ends the check because the run cannot show whether there is a leader.
     fn decide_unobservable(&mut self) {
         self.decide(Vec::new());
     }
@@ -645,70 +454,4 @@ fn met(requirement: LivenessRequirement, time: Time) -> RequirementResult {
         met_at: Some(time),
         failure: None,
     }
-}
-
-/// Returns the largest group of `healed` servers that have no fault, are fully connected
-/// and receive from no other server. It is empty if there is no such group.
-fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
-    let running = || world.hosts().iter().filter(|host| host.is_running());
-    let senders_to = |to: ServerId| -> Vec<ServerId> {
-        let can_send = |&from: &ServerId| world.link(from, to).is_none_or(|link| !link.cut);
-        running().map(Host::id).filter(can_send).collect()
-    };
-    let has_no_fault = |host: &Host| has_healthy_disk(host) && !host.is_apply_paused();
-    let is_healthy = |id| healed.contains(&id) && world.host(id).is_some_and(has_no_fault);
-
-    // If every member hears from exactly the group, it is both fully connected and closed.
-    let qualifies = |group: &Vec<ServerId>| {
-        group
-            .iter()
-            .all(|&id| is_healthy(id) && senders_to(id) == *group)
-    };
-    running()
-        .map(|host| senders_to(host.id()))
-        .filter(qualifies)
-        .max_by_key(Vec::len)
-        .unwrap_or_default()
-}
-
-/// Returns the number of rounds that elect a leader, or `None` if the timeouts are almost fixed.
-fn election_rounds(config: &Config) -> Option<u64> {
-    let min_us = config.election_timeout_min_us;
-    let width_us = config.election_timeout_max_us - min_us;
-    // A range of at least half the shortest timeout is normal. A narrower one gets more rounds.
-    if 2 * width_us >= min_us {
-        return Some(ELECTION_ROUNDS);
-    }
-    if MAX_NARROWNESS * width_us < min_us {
-        return None;
-    }
-    Some(ELECTION_ROUNDS * min_us / width_us)
-}
-
-/// Returns the time limit. It allows for many split votes, a client that tries every server twice,
-/// and a leader that probes and then sends only one entry per heartbeat.
-fn limit_us(world: &World) -> u64 {
-    let nodes = || world.hosts().iter().map(Host::node);
-    let configs = || nodes().map(SimNode::config);
-
-    let timeout_us = configs().map(|config| config.election_timeout_max_us).max();
-    let rounds = configs().filter_map(election_rounds).max();
-    let elections_us = rounds.unwrap_or(ELECTION_ROUNDS) * timeout_us.unwrap_or(0);
-
-    let retry_us = world
-        .clients()
-        .iter()
-        .map(|client| client.settings().timeout_us)
-        .max();
-    let retries_us = 2 * world.hosts().len() as u64 * retry_us.unwrap_or(0);
-
-    let entries = nodes()
-        .filter_map(SimNode::external)
-        .map(|node| node.status.last_index.max(node.commit.max(node.applied).0))
-        .max();
-    let heartbeat_us = configs().map(|config| config.heartbeat_interval_us).max();
-    let catch_up_us =
-        2 * entries.unwrap_or(0).min(MAX_CATCH_UP_ENTRIES) * heartbeat_us.unwrap_or(0);
-
-    elections_us + retries_us + catch_up_us
 }

@@ -4,17 +4,16 @@
 //! command changes nothing and returns the cached result. Snapshots include the sessions, so every
 //! server detects the same duplicates.
 
+mod image;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::digest::{Digest, avalanche, mix};
 use crate::kv::{ClientId, Command, CommandKind, CommandResult};
 
-// The variants of `CommandResult` in a serialized store.
-const TAG_DONE: u8 = 0;
-const TAG_MISMATCH: u8 = 1;
-const TAG_VALUE: u8 = 2;
-const TAG_EXPIRED: u8 = 3;
+/// The sequence number of a command that belongs to no session.
+const NO_SESSION: u64 = 0;
 
 /// One server's key-value store. It lives in memory and is rebuilt from the snapshot and log after
 /// a restart.
@@ -25,84 +24,6 @@ pub struct Store {
     digest: StoreDigest,
 }
 
-/// A value, with the hash that it and its key contribute to the store's digest.
-#[derive(Clone, Debug)]
-struct StoredValue {
-    value: Arc<str>,
-    hash: u64,
-}
-
-/// An order-independent hash of a store. It is the wrapping sum of the hashes of all items, so each
-/// update takes constant time.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct StoreDigest(u64);
-
-impl StoreDigest {
-    fn add(&mut self, hash: u64) {
-        self.0 = self.0.wrapping_add(hash);
-    }
-
-    fn remove(&mut self, hash: u64) {
-        self.0 = self.0.wrapping_sub(hash);
-    }
-}
-
-/// Returns the contribution of a key-value pair to the store's digest.
-pub fn hash_of_value(key: &str, value: &str) -> u64 {
-    let mut digest = Digest::new();
-    digest.add_text(key);
-    digest.add_text(value);
-    avalanche(digest.value())
-}
-
-fn hash_of_result(client: ClientId, sequence: u64, outcome: &CommandResult) -> u64 {
-    let mut digest = Digest::new();
-    digest.add_all(&[u64::from(client.0), sequence, hash_of_outcome(outcome)]);
-    avalanche(digest.value())
-}
-
-fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
-    // A new session is created without updating the digest, so it must contribute nothing.
-    if first_unacked == 0 {
-        return 0;
-    }
-    avalanche(mix(u64::from(client.0), first_unacked))
-}
-
-/// Returns a hash of a command's result, which tells an unset key from an empty value.
-pub fn hash_of_outcome(outcome: &CommandResult) -> u64 {
-    // The numbers only need to differ between the variants.
-    let (kind, value) = match outcome {
-        CommandResult::Done => return 1,
-        CommandResult::Expired => return 2,
-        CommandResult::Mismatch { current } => (3, current),
-        CommandResult::Value { value } => (4, value),
-    };
-
-    let mut digest = Digest::new();
-    digest.add_all(&[kind, u64::from(value.is_some())]);
-    digest.add_text(value.as_deref().unwrap_or_default());
-    digest.value()
-}
-
-/// The deduplication state for one client.
-#[derive(Clone, Debug, Default)]
-struct Session {
-    /// The lowest sequence number whose result the client has not acknowledged.
-    first_unacked: u64,
-    /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
-    /// number.
-    results: Vec<CachedResult>,
-}
-
-/// A cached command result, with its contribution to the store's digest.
-#[derive(Clone, Debug)]
-struct CachedResult {
-    sequence: u64,
-    outcome: CommandResult,
-    hash: u64,
-}
-
 /// The result of applying a command to the store.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ApplyResult {
@@ -110,56 +31,6 @@ pub struct ApplyResult {
     pub outcome: CommandResult,
     /// Whether the command was a duplicate and was therefore not executed.
     pub duplicate: bool,
-}
-
-impl Session {
-    /// Returns the result to repeat if the command with this `sequence` number is a duplicate.
-    fn duplicate_result(&self, sequence: u64) -> Option<CommandResult> {
-        if sequence < self.first_unacked {
-            return Some(CommandResult::Expired);
-        }
-
-        let index = self.index_of(sequence);
-        let cached = self.results.get(index)?;
-        (cached.sequence == sequence).then(|| cached.outcome.clone())
-    }
-
-    #[inline]
-    fn evict_before(&mut self, client: ClientId, first: u64, digest: &mut StoreDigest) {
-        digest.remove(hash_of_first_unacked(client, self.first_unacked));
-        digest.add(hash_of_first_unacked(client, first));
-        self.first_unacked = first;
-
-        self.results.retain(|cached| {
-            if cached.sequence < first {
-                digest.remove(cached.hash);
-            }
-            cached.sequence >= first
-        });
-    }
-
-    /// Returns the position in `results` at which `sequence` is or would be inserted.
-    fn index_of(&self, sequence: u64) -> usize {
-        self.results
-            .partition_point(|cached| cached.sequence < sequence)
-    }
-
-    fn cache_result(
-        &mut self,
-        client: ClientId,
-        sequence: u64,
-        outcome: CommandResult,
-        digest: &mut StoreDigest,
-    ) {
-        let hash = hash_of_result(client, sequence, &outcome);
-        digest.add(hash);
-        let cached = CachedResult {
-            sequence,
-            outcome,
-            hash,
-        };
-        self.results.insert(self.index_of(sequence), cached);
-    }
 }
 
 impl Store {
@@ -173,7 +44,7 @@ impl Store {
         } = self;
 
         let sequence = command.sequence();
-        if sequence == 0 || !deduplicate {
+        if sequence == NO_SESSION || !deduplicate {
             let outcome = execute(values, command, digest);
             return ApplyResult {
                 outcome,
@@ -243,7 +114,13 @@ impl Store {
     }
 }
 
-/// Executes a command on `values`, regardless of sessions, and updates the digest.
+/// A value, with the hash that it and its key contribute to the store's digest.
+#[derive(Clone, Debug)]
+struct StoredValue {
+    value: Arc<str>,
+    hash: u64,
+}
+
 fn execute(
     values: &mut BTreeMap<Arc<str>, StoredValue>,
     command: &Command,
@@ -279,132 +156,124 @@ fn execute(
     CommandResult::Done
 }
 
-/// Binary serialization of the store, used as snapshot data.
-///
-/// An image consists of the session count, the sessions, and then key-value pairs up to the end.
-/// Integers are little-endian, and strings have a one-byte length prefix.
-impl Store {
-    /// Serializes the store, including its sessions if `with_sessions` is set.
-    pub fn image(&self, with_sessions: bool) -> Vec<u8> {
-        let mut image = Vec::new();
+/// The deduplication state for one client.
+#[derive(Clone, Debug, Default)]
+struct Session {
+    /// The lowest sequence number whose result the client has not acknowledged.
+    first_unacked: u64,
+    /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
+    /// number.
+    results: Vec<CachedResult>,
+}
 
-        let session_count = if with_sessions {
-            self.sessions.len()
-        } else {
-            0
-        };
-        image.extend_from_slice(&(session_count as u32).to_le_bytes());
-        for (client, session) in self.sessions.iter().take(session_count) {
-            image.extend_from_slice(&client.0.to_le_bytes());
-            image.extend_from_slice(&session.first_unacked.to_le_bytes());
-            image.extend_from_slice(&(session.results.len() as u32).to_le_bytes());
-            for cached in &session.results {
-                image.extend_from_slice(&cached.sequence.to_le_bytes());
-                push_outcome(&mut image, &cached.outcome);
+/// A cached command result, with its contribution to the store's digest.
+#[derive(Clone, Debug)]
+struct CachedResult {
+    sequence: u64,
+    outcome: CommandResult,
+    hash: u64,
+}
+
+impl Session {
+    fn duplicate_result(&self, sequence: u64) -> Option<CommandResult> {
+        if sequence < self.first_unacked {
+            return Some(CommandResult::Expired);
+        }
+
+        let index = self.index_of(sequence);
+        let cached = self.results.get(index)?;
+        (cached.sequence == sequence).then(|| cached.outcome.clone())
+    }
+
+    #[inline]
+    fn evict_before(&mut self, client: ClientId, first: u64, digest: &mut StoreDigest) {
+        digest.remove(hash_of_first_unacked(client, self.first_unacked));
+        digest.add(hash_of_first_unacked(client, first));
+        self.first_unacked = first;
+
+        self.results.retain(|cached| {
+            if cached.sequence < first {
+                digest.remove(cached.hash);
             }
-        }
-
-        for (key, value) in self.values() {
-            push_text(&mut image, key);
-            push_text(&mut image, value);
-        }
-        image
+            cached.sequence >= first
+        });
     }
 
-    /// Deserializes a store. Returns `None` if `image` is malformed.
-    pub(crate) fn from_image(image: &[u8]) -> Option<Store> {
-        let mut store = Store::default();
-        let mut rest = image;
+    /// Returns the position in `results` at which `sequence` is or would be inserted.
+    fn index_of(&self, sequence: u64) -> usize {
+        self.results
+            .partition_point(|cached| cached.sequence < sequence)
+    }
 
-        for _ in 0..take_u32(&mut rest)? {
-            let client = ClientId(take_u32(&mut rest)?);
-            let session = take_session(&mut rest, client, &mut store.digest)?;
-            store.sessions.insert(client, session);
-        }
-
-        while !rest.is_empty() {
-            let key = take_text(&mut rest)?;
-            let value = take_text(&mut rest)?;
-            let hash = hash_of_value(&key, &value);
-            store.digest.add(hash);
-            store.values.insert(key, StoredValue { value, hash });
-        }
-        Some(store)
+    fn cache_result(
+        &mut self,
+        client: ClientId,
+        sequence: u64,
+        outcome: CommandResult,
+        digest: &mut StoreDigest,
+    ) {
+        let hash = hash_of_result(client, sequence, &outcome);
+        digest.add(hash);
+        let cached = CachedResult {
+            sequence,
+            outcome,
+            hash,
+        };
+        self.results.insert(self.index_of(sequence), cached);
     }
 }
 
-fn push_text(image: &mut Vec<u8>, text: &str) {
-    image.push(text.len() as u8);
-    image.extend_from_slice(text.as_bytes());
+/// An order-independent hash of a store. It is the wrapping sum of the hashes of all items, so each
+/// update takes constant time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct StoreDigest(u64);
+
+impl StoreDigest {
+    fn add(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_add(hash);
+    }
+
+    fn remove(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_sub(hash);
+    }
 }
 
-/// Appends a header byte, then the value if there is one. The header's lowest bit marks the
-/// presence of a value, and the other bits hold the variant's tag.
-fn push_outcome(image: &mut Vec<u8>, outcome: &CommandResult) {
-    let (tag, value) = match outcome {
-        CommandResult::Done => (TAG_DONE, &None),
-        CommandResult::Mismatch { current } => (TAG_MISMATCH, current),
-        CommandResult::Value { value } => (TAG_VALUE, value),
-        CommandResult::Expired => (TAG_EXPIRED, &None),
+/// Returns the contribution of a key-value pair to the store's digest.
+pub fn hash_of_value(key: &str, value: &str) -> u64 {
+    let mut digest = Digest::new();
+    digest.add_text(key);
+    digest.add_text(value);
+    avalanche(digest.value())
+}
+
+fn hash_of_result(client: ClientId, sequence: u64, outcome: &CommandResult) -> u64 {
+    let mut digest = Digest::new();
+    digest.add_all(&[u64::from(client.0), sequence, hash_of_outcome(outcome)]);
+    avalanche(digest.value())
+}
+
+fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
+    // A new session is created without updating the digest, so it must contribute nothing.
+    if first_unacked == 0 {
+        return 0;
+    }
+    avalanche(mix(u64::from(client.0), first_unacked))
+}
+
+/// Returns a hash of a command's result, which tells an unset key from an empty value.
+pub fn hash_of_outcome(outcome: &CommandResult) -> u64 {
+    // The numbers only need to differ between the variants.
+    let (kind, value) = match outcome {
+        CommandResult::Done => return 1,
+        CommandResult::Expired => return 2,
+        CommandResult::Mismatch { current } => (3, current),
+        CommandResult::Value { value } => (4, value),
     };
 
-    image.push(tag << 1 | u8::from(value.is_some()));
-    if let Some(value) = value {
-        push_text(image, value);
-    }
-}
-
-fn take_session(rest: &mut &[u8], client: ClientId, digest: &mut StoreDigest) -> Option<Session> {
-    let mut session = Session {
-        first_unacked: take_u64(rest)?,
-        results: Vec::new(),
-    };
-    digest.add(hash_of_first_unacked(client, session.first_unacked));
-
-    for _ in 0..take_u32(rest)? {
-        let sequence = take_u64(rest)?;
-        let outcome = take_outcome(rest)?;
-        session.cache_result(client, sequence, outcome, digest);
-    }
-    Some(session)
-}
-
-fn take_outcome(rest: &mut &[u8]) -> Option<CommandResult> {
-    let (&header, after) = rest.split_first()?;
-    *rest = after;
-    let has_value = header & 1 == 1;
-    let value = if has_value {
-        Some(take_text(rest)?)
-    } else {
-        None
-    };
-
-    match header >> 1 {
-        TAG_DONE => Some(CommandResult::Done),
-        TAG_MISMATCH => Some(CommandResult::Mismatch { current: value }),
-        TAG_VALUE => Some(CommandResult::Value { value }),
-        TAG_EXPIRED => Some(CommandResult::Expired),
-        _ => None,
-    }
-}
-
-fn take_text(rest: &mut &[u8]) -> Option<Arc<str>> {
-    let (&length, after) = rest.split_first()?;
-    let (text, after) = after.split_at_checked(usize::from(length))?;
-    *rest = after;
-    Some(std::str::from_utf8(text).ok()?.into())
-}
-
-fn take_u32(rest: &mut &[u8]) -> Option<u32> {
-    let (bytes, after) = rest.split_first_chunk()?;
-    *rest = after;
-    Some(u32::from_le_bytes(*bytes))
-}
-
-fn take_u64(rest: &mut &[u8]) -> Option<u64> {
-    let (bytes, after) = rest.split_first_chunk()?;
-    *rest = after;
-    Some(u64::from_le_bytes(*bytes))
+    let mut digest = Digest::new();
+    digest.add_all(&[kind, u64::from(value.is_some())]);
+    digest.add_text(value.as_deref().unwrap_or_default());
+    digest.value()
 }
 
 #[cfg(test)]

@@ -1,27 +1,34 @@
 //! Generates one fault or administrative action that is possible in the cluster's current state,
 //! together with the actions that repair it.
 //!
-//! A generator picks its victims, builds an [`Injection`], and names the server that it is aimed
+//! A generator picks its victims, builds an [`Injection`], and may name a server that it is aimed
 //! at. That server becomes the [`Focus`], so that further faults tend to hit it too.
 //!
 //! Decisions between two cases have a probability in percent. Those between more cases are tables
 //! of `(case, weight)`, unless the cases are equally likely.
+//!
+//! This file has the faults of servers and the administrative actions.
+//!
+//! - `network`: the faults of links and messages.
+//! - `requests`: the requests of the user's client.
+//! - `victims`: picks what a fault hits.
+
+mod network;
+mod requests;
+mod victims;
 
 use raftworks_core::ServerId;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::Stall;
 use raftworks_sim::host::{NodeInput, NodeReply};
 use raftworks_sim::{
-    Action, ClientId, ClockFault, ClusterSettings, DelayDistribution, DeliveryOutcome, DiskFault,
-    DutyCycle, Fault, Host, InFlightPolicy, LinkChange, MessageId, Selector, SurvivingWrites,
-    Topology,
+    Action, ClockFault, ClusterSettings, DelayDistribution, DiskFault, Fault, Host, MessageId,
+    Selector, SurvivingWrites,
 };
 
+use self::victims::Group;
 use super::rng::SwarmRng;
 use super::{cluster_settings, membership};
-
-/// The key of the user's requests. Every workload uses it too.
-const KEY: &str = "x";
 
 /// A type of fault or administrative action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,7 +55,7 @@ pub(super) enum FaultKind {
     Flap,
     /// The network becomes a bridge, a ring or a chain.
     Shape,
-    /// Links get worse in one respect, such as loss or bandwidth.
+    /// One property of some links changes, such as loss or bandwidth.
     Degrade,
     /// One message is held, and released much later.
     Hold,
@@ -97,57 +104,6 @@ pub(super) const FAULT_KINDS: [(FaultKind, u64); 21] = [
     (FaultKind::Stall, 7),
 ];
 
-/// The servers that are preferred as the victim of a fault.
-#[derive(Clone, Copy)]
-enum Favored {
-    InFocus,
-    /// The servers that consider themselves leader, including deposed ones.
-    Leaders,
-    Nobody,
-}
-
-const FAVORED: [(Favored, u64); 3] = [
-    (Favored::InFocus, 4),
-    (Favored::Leaders, 3),
-    (Favored::Nobody, 3),
-];
-
-/// The servers that a fault hits together with its first victim.
-#[derive(Clone, Copy)]
-enum Spread {
-    Alone,
-    AboutHalf,
-    Everyone,
-}
-
-const SPREADS: [(Spread, u64); 3] = [
-    (Spread::Alone, 6),
-    (Spread::AboutHalf, 1),
-    (Spread::Everyone, 1),
-];
-
-#[derive(Clone, Copy)]
-enum Shape {
-    Bridge,
-    Ring,
-    Chain,
-}
-
-#[derive(Clone, Copy)]
-enum MessageFault {
-    Duplicate,
-    DeliverEarly,
-    Delay,
-    Drop,
-}
-
-const MESSAGE_FAULTS: [(MessageFault, u64); 4] = [
-    (MessageFault::Duplicate, 1),
-    (MessageFault::DeliverEarly, 1),
-    (MessageFault::Delay, 1),
-    (MessageFault::Drop, 2),
-];
-
 const SLOW_DISK: DiskFault = DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000));
 
 const DISK_FAULTS: [(DiskFault, u64); 5] = [
@@ -156,22 +112,6 @@ const DISK_FAULTS: [(DiskFault, u64); 5] = [
     (DiskFault::Full, 1),
     (DiskFault::Failing, 1),
     (DiskFault::Corrupt, 1),
-];
-
-#[derive(Clone, Copy)]
-enum RequestKind {
-    /// Repeats the user's pending request, or writes if there is none.
-    SendAgain,
-    Write,
-    CompareAndSet,
-    Read,
-}
-
-const REQUEST_KINDS: [(RequestKind, u64); 4] = [
-    (RequestKind::SendAgain, 1),
-    (RequestKind::Write, 2),
-    (RequestKind::CompareAndSet, 1),
-    (RequestKind::Read, 6),
 ];
 
 /// The subject of a recent event. Faults are aimed at it more often than at anything else.
@@ -209,20 +149,6 @@ impl Injection {
     }
 }
 
-/// Servers that suffer a fault together.
-struct Group {
-    /// The member that was picked first. The others joined it at random.
-    victim: ServerId,
-    target: Selector,
-}
-
-/// Links in one direction between `victim` and its peers. Either `from` or `to` is the victim.
-struct Links {
-    victim: ServerId,
-    from: Selector,
-    to: Selector,
-}
-
 /// Generator for a single fault.
 pub(super) struct FaultGenerator<'a> {
     rng: &'a mut SwarmRng,
@@ -252,7 +178,7 @@ impl<'a> FaultGenerator<'a> {
     }
 
     /// Generates a fault of the given kind, and the focus for the faults that follow it. Returns
-    /// `None` if there is nothing to apply it to.
+    /// `None` if this attempt finds none, which does not mean that none is possible.
     pub(super) fn generate(mut self, kind: FaultKind) -> Option<(Injection, Focus)> {
         let injection = match kind {
             FaultKind::Crash => self.crash(),
@@ -328,7 +254,7 @@ impl<'a> FaultGenerator<'a> {
         }
 
         let leases = self.lease_drift_ppm().is_some();
-        let setting = cluster_settings::setting(self.rng, self.world.settings(), leases);
+        let setting = cluster_settings::safe_setting(self.rng, self.world.settings(), leases);
         Some(Injection::without_repair(Action::Switch(setting)))
     }
 
@@ -369,7 +295,6 @@ impl<'a> FaultGenerator<'a> {
         Some(Injection::new(crash, [restart]).aimed_at(victim))
     }
 
-    /// Decides how many of the pending writes of `host` survive its crash, and whether one is torn.
     fn surviving_writes(&mut self, host: &Host) -> SurvivingWrites {
         let disk = host.disk();
         let pending = disk.pending().count();
@@ -405,131 +330,6 @@ impl<'a> FaultGenerator<'a> {
         Some(Injection::without_repair(action).aimed_at(host.id()))
     }
 
-    fn cut(&mut self) -> Option<Injection> {
-        let Links { victim, from, to } = self.pick_links()?;
-        let cut = Action::Cut {
-            from: from.clone(),
-            to: to.clone(),
-            in_flight: InFlightPolicy::Deliver,
-        };
-        Some(Injection::new(cut, [Action::Restore { from, to }]).aimed_at(victim))
-    }
-
-    fn clog(&mut self) -> Option<Injection> {
-        let Links { victim, from, to } = self.pick_links()?;
-        let clog = Action::Fault(Fault::Clog {
-            from: from.clone(),
-            to: to.clone(),
-        });
-        let unclog = Action::Fault(Fault::Unclog { from, to });
-        Some(Injection::new(clog, [unclog]).aimed_at(victim))
-    }
-
-    fn flap(&mut self) -> Option<Injection> {
-        let Links { victim, from, to } = self.pick_links()?;
-        let flap = Action::Fault(Fault::Flap {
-            from: from.clone(),
-            to: to.clone(),
-            duty_cycle: DutyCycle {
-                period_us: self.rng.log_uniform(20_000, 1_000_000),
-                up_ppm: self.rng.between(1, 9) as u32 * 100_000,
-            },
-        });
-        Some(Injection::new(flap, [Action::Restore { from, to }]).aimed_at(victim))
-    }
-
-    fn degrade(&mut self) -> Option<Injection> {
-        let Links { victim, from, to } = self.pick_links()?;
-        let change = cluster_settings::degraded_link(self.rng);
-        let repair = Action::SetLink {
-            from: from.clone(),
-            to: to.clone(),
-            change: self.revert(&change),
-        };
-        let degrade = Action::SetLink { from, to, change };
-        Some(Injection::new(degrade, [repair]).aimed_at(victim))
-    }
-
-    /// Returns the change that resets what `change` sets to the cluster's link settings.
-    fn revert(&self, change: &LinkChange) -> LinkChange {
-        let link = self.world.settings().link;
-        LinkChange {
-            latency: change.latency.and(Some(link.latency)),
-            loss_ppm: change.loss_ppm.and(Some(link.loss_ppm)),
-            duplicate_ppm: change.duplicate_ppm.and(Some(link.duplicate_ppm)),
-            corrupt_ppm: change.corrupt_ppm.and(Some(link.corrupt_ppm)),
-            jitter_us: change.jitter_us.and(Some(link.jitter_us)),
-            stragglers: change
-                .stragglers
-                .and(Some((link.straggler_ppm, link.straggler))),
-            bandwidth: change.bandwidth.and(Some(link.bandwidth)),
-            capacity: change.capacity.and(Some(link.capacity)),
-        }
-    }
-
-    /// Separates one server, sometimes with a few others, from the rest.
-    fn partition(&mut self) -> Option<Injection> {
-        let id = self.pick_host(|_| true)?.id();
-        let mut side = self.eligible(|host| host.id() != id);
-
-        // Reserve one server for the other side, which must not be empty.
-        let opposite = self.rng.pick(&side)?;
-        let join_percent = self.rng.choose([0, 40]);
-        side.retain(|&other| other != opposite && self.rng.percent(join_percent));
-        side.push(id);
-        side.sort_unstable();
-
-        let side = side.into_iter().map(Selector::Server).collect();
-        let partition =
-            Action::Partition(vec![side, vec![Selector::Rest]], InFlightPolicy::Deliver);
-        Some(Injection::new(partition, [Action::Heal]).aimed_at(id))
-    }
-
-    fn shape(&mut self) -> Option<Injection> {
-        let shape = self.rng.choose([Shape::Bridge, Shape::Ring, Shape::Chain]);
-        let (topology, victim) = match shape {
-            Shape::Bridge => {
-                let bridge = self.pick_host(|_| true)?.id();
-                (Topology::Bridge(bridge.into()), Some(bridge))
-            }
-            Shape::Ring => (Topology::Ring, None),
-            Shape::Chain => (Topology::Chain, None),
-        };
-
-        // Two servers have only one link, so every shape leaves them connected.
-        if self.servers.len() <= 2 {
-            return None;
-        }
-        let action = Action::Fault(Fault::Shape(topology));
-        Some(Injection {
-            victim,
-            ..Injection::new(action, [Action::Heal])
-        })
-    }
-
-    fn hold(&mut self) -> Option<Injection> {
-        let id = self.pick_message()?;
-        let mut hold = Injection::new(Action::Hold(id), [Action::Release(id)]);
-        // If a copy arrives on time, the protocol moves on and the original becomes stale.
-        if self.rng.percent(30) {
-            hold.actions.insert(0, Action::Duplicate(id));
-        }
-        Some(hold)
-    }
-
-    fn message_fault(&mut self) -> Option<Injection> {
-        let id = self.pick_message()?;
-        let action = match self.rng.weighted(&MESSAGE_FAULTS) {
-            MessageFault::Duplicate => Action::Duplicate(id),
-            MessageFault::DeliverEarly => Action::Fault(Fault::Deliver(id)),
-            MessageFault::Delay => {
-                Action::Fault(Fault::Delay(id, self.rng.log_uniform(1_000, 300_000)))
-            }
-            MessageFault::Drop => Action::Drop(id),
-        };
-        Some(Injection::without_repair(action))
-    }
-
     fn disk_fault(&mut self) -> Option<Injection> {
         let Group { victim, target } = self.pick_group(|_| true)?;
         let fault = self.rng.weighted(&DISK_FAULTS);
@@ -556,7 +356,8 @@ impl<'a> FaultGenerator<'a> {
         };
 
         if let Some(drift_ppm) = self.lease_drift_ppm() {
-            // Rates are in thousandths. This solves (1000 + skew) / (1000 - skew) = 1 + drift.
+            // Rates are in thousandths. Rounding down keeps (1000 + skew) / (1000 - skew) <= 1 +
+            // drift.
             let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
             let rate = ClockFault::Rate(self.rng.choose([1_000 - skew, 1_000 + skew]));
             // A bound this tight leaves no room for a fault.
@@ -616,172 +417,6 @@ impl<'a> FaultGenerator<'a> {
         }?;
         Some(Injection::without_repair(Action::Change { change, by }).aimed_at(leader.id()))
     }
-
-    /// Generates a request of the user's client. Unlike the workload's requests, it can go to any
-    /// server at any moment.
-    fn request(&mut self) -> Option<Injection> {
-        let id = self.pick_host(Host::is_running)?.id();
-        let to = Some(id.into());
-        let request = match self.rng.weighted(&REQUEST_KINDS) {
-            RequestKind::SendAgain if self.is_user_busy() => {
-                return Some(Injection::without_repair(Action::SendAgain { to }).aimed_at(id));
-            }
-            RequestKind::SendAgain | RequestKind::Write => self.write(id),
-            RequestKind::CompareAndSet => Action::CompareAndSet {
-                key: KEY.to_owned(),
-                expected: None,
-                value: self.value(),
-                to,
-            },
-            RequestKind::Read => self.read(id),
-        };
-        Some(self.submit(request).aimed_at(id))
-    }
-
-    /// Generates the request that is most likely to reveal a stale read: a write if the server in
-    /// focus is a new leader, and otherwise a read from a server that is still in an earlier term.
-    fn probe(&mut self) -> Option<Injection> {
-        let leader = self.world.host(self.world.leader()?)?;
-        let is_stale = |host: &Host| {
-            host.is_up()
-                && host.node().term() < leader.node().term()
-                && host.node().leader().is_some()
-        };
-
-        let is_new = self.focus.server == Some(leader.id());
-        let stale = self.pick_host(is_stale)?.id();
-        let request = if is_new {
-            self.write(leader.id())
-        } else {
-            self.read(stale)
-        };
-        Some(self.submit(request).aimed_at(stale))
-    }
-
-    fn value(&self) -> String {
-        format!("u{}", self.world.events())
-    }
-
-    fn write(&self, to: ServerId) -> Action {
-        Action::Write {
-            key: KEY.to_owned(),
-            value: self.value(),
-            to: Some(to.into()),
-        }
-    }
-
-    fn read(&mut self, to: ServerId) -> Action {
-        let leases = self.world.settings().options.lease_drift_ppm.is_some();
-        let is_leader = self.world.host(to).is_some_and(Host::is_leader);
-        Action::Read {
-            key: KEY.to_owned(),
-            mode: cluster_settings::read_mode(self.rng, leases && is_leader),
-            to: Some(to.into()),
-        }
-    }
-
-    /// Sends `request` at once, instead of queuing it behind the user's pending request.
-    fn submit(&self, request: Action) -> Injection {
-        let mut injection = Injection::without_repair(request);
-        if self.is_user_busy() {
-            injection.actions.insert(0, Action::Abandon(ClientId::USER));
-        }
-        injection
-    }
-}
-
-/// Choosing the victims.
-impl<'a> FaultGenerator<'a> {
-    fn pick_host(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<&'a Host> {
-        let focus = self.focus.server;
-        let favored = match self.rng.weighted(&FAVORED) {
-            Favored::InFocus => self.eligible(|host| is_eligible(host) && Some(host.id()) == focus),
-            Favored::Leaders => self.eligible(|host| is_eligible(host) && host.is_leader()),
-            Favored::Nobody => Vec::new(),
-        };
-        let id = match self.rng.pick(&favored) {
-            Some(id) => id,
-            None => self.rng.pick(&self.eligible(is_eligible))?,
-        };
-        self.world.host(id)
-    }
-
-    fn pick_group(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<Group> {
-        let victim = self.pick_host(&is_eligible)?.id();
-        let join_percent = match self.rng.weighted(&SPREADS) {
-            Spread::Alone => 0,
-            Spread::AboutHalf => 50,
-            Spread::Everyone => 100,
-        };
-
-        let mut members = self.eligible(is_eligible);
-        members.retain(|&id| id == victim || self.rng.percent(join_percent));
-        Some(Group {
-            victim,
-            target: select(&members),
-        })
-    }
-
-    /// Picks a running server that considers itself leader. Also returns the `by` field of an
-    /// action that is addressed to it, in which `None` stands for the current leader.
-    fn pick_leader(&mut self) -> Option<(&'a Host, Option<Selector>)> {
-        let leader = self.pick_host(|host| host.is_running() && host.is_leader())?;
-        if self.world.leader() == Some(leader.id()) {
-            return Some((leader, None));
-        }
-        Some((leader, Some(leader.id().into())))
-    }
-
-    /// Picks the links from or to one server: all of them, or a single one.
-    fn pick_links(&mut self) -> Option<Links> {
-        let id = self.pick_host(|_| true)?.id();
-        let others = self.eligible(|host| host.id() != id);
-        let peer = self.rng.pick(&others)?;
-        let peers = if self.rng.percent(50) {
-            select(&others)
-        } else {
-            peer.into()
-        };
-
-        let is_outgoing = self.rng.percent(50);
-        let (from, to) = if is_outgoing {
-            (id.into(), peers)
-        } else {
-            (peers, id.into())
-        };
-        Some(Links {
-            victim: id,
-            from,
-            to,
-        })
-    }
-
-    /// Picks a message between servers: the one in focus, or else one of a random kind, so that
-    /// heartbeats do not crowd out the rare kinds.
-    fn pick_message(&mut self) -> Option<MessageId> {
-        let mut ids = Vec::new();
-        for message in self.world.in_flight_messages() {
-            let moving = message.held_at.is_none() && message.outcome == DeliveryOutcome::Arrives;
-            let receiver = message.id.servers().and_then(|(_, to)| self.world.host(to));
-            if moving && receiver.is_some_and(Host::is_running) {
-                ids.push(message.id);
-            }
-        }
-
-        if let Some(id) = self.focus.message.filter(|id| ids.contains(id)) {
-            return Some(id);
-        }
-
-        let mut kinds = Vec::new();
-        for id in &ids {
-            if !kinds.contains(&id.kind) {
-                kinds.push(id.kind);
-            }
-        }
-        let kind = self.rng.pick(&kinds)?;
-        ids.retain(|id| id.kind == kind);
-        self.rng.pick(&ids)
-    }
 }
 
 /// Questions about the cluster, which draw no random numbers.
@@ -813,13 +448,6 @@ impl FaultGenerator<'_> {
             .into_iter()
             .filter_map(|cluster| cluster.options.lease_drift_ppm)
             .min()
-    }
-
-    fn is_user_busy(&self) -> bool {
-        self.world
-            .clients()
-            .first()
-            .is_some_and(|user| user.current().is_some())
     }
 }
 
