@@ -33,7 +33,6 @@ fn main() -> io::Result<()> {
     fs::write(directory("OUT_DIR").join("tables.rs"), code)
 }
 
-/// Returns the sorted names of the `.raft` files in `folder`, without their extension.
 fn scenario_names(folder: &Path) -> io::Result<Vec<String>> {
     let mut names = Vec::new();
     for entry in fs::read_dir(folder)? {

@@ -62,7 +62,6 @@ fn recorded_throughput(scenario: &Arc<Scenario>) -> f64 {
     median(rates.collect())
 }
 
-/// Measures and prints the time to seek to a moment that has already been simulated.
 fn report_seek_latency(scenario: Arc<Scenario>) {
     let mut run = Run::new(scenario, 7);
     run.seek(SEEK_EVENTS);

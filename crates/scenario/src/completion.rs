@@ -34,8 +34,8 @@ pub fn complete(text: &str) -> Completion {
     };
 
     let keywords = completions_after(before);
-    // A name is valid wherever a selector is. The parser suggests the whole table of selectors
-    // there, so its last keyword serves as a marker.
+    // Where a name is valid, the parser suggests the whole table of selectors, so its last keyword
+    // serves as a marker.
     let last_selector = SELECTORS[SELECTORS.len() - 1].0;
     if keywords.iter().any(|word| word == last_selector) {
         for name in lines(text).filter_map(defined_name) {

@@ -9,6 +9,205 @@ use raftworks_sim::notation::DROP_IN_FLIGHT;
 
 use super::{CaptionTopic, CountBound, Details, MoveKind, TriggerKind};
 
+// Lines and names.
+
+/// Keywords that start a line.
+pub(super) const STATEMENTS: [&str; 35] = [
+    "title",
+    "about",
+    "show",
+    "hide",
+    "moves",
+    "par",
+    "hint",
+    "solved",
+    "servers",
+    "server",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "reorder",
+    "disk",
+    "application",
+    "client",
+    "log",
+    "link",
+    "members",
+    "option",
+    "rule",
+    "at",
+    "when",
+    "then",
+    "expect",
+    "goal",
+    "lost",
+    "missed",
+    "stuck",
+    "solution",
+];
+
+/// Statements that may appear at most once.
+pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
+    "title",
+    "about",
+    "show",
+    "hide",
+    "moves",
+    "par",
+    "hint",
+    "solved",
+    "servers",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "reorder",
+    "disk",
+    "application",
+    "members",
+];
+
+/// Keywords that cannot be used as names, because they may appear in the same position.
+pub(super) const RESERVED: [&str; 19] = [
+    "and",
+    "by",
+    "at",
+    "from",
+    "to",
+    "on",
+    "as",
+    "in",
+    "after",
+    "any",
+    "every",
+    "exactly",
+    "of",
+    "term",
+    "server",
+    "client",
+    "with",
+    "without",
+    DROP_IN_FLIGHT,
+];
+
+// Cluster settings.
+
+/// Keywords that follow `option`.
+pub(super) const OPTIONS: [&str; 18] = [
+    "pre-vote",
+    "check-quorum",
+    "stickiness",
+    "catch-up",
+    "lease",
+    "backoff",
+    "batch",
+    "window",
+    "snapshots",
+    "trailing",
+    "chunk",
+    "read-timeout",
+    "apply",
+    "load",
+    "poll-delay",
+    "api-fuzzing",
+    "limit",
+    "protection",
+];
+
+/// A [`Backoff`](raftworks_core::Backoff) without its range of timeouts.
+#[derive(Clone, Copy)]
+pub(super) enum BackoffKind {
+    Redraw,
+    Exponential,
+    CandidateRange,
+    Both,
+}
+
+/// Keywords that follow `option backoff`.
+pub(super) const BACKOFFS: [(&str, BackoffKind); 4] = [
+    ("redraw", BackoffKind::Redraw),
+    ("exponential", BackoffKind::Exponential),
+    ("candidates", BackoffKind::CandidateRange),
+    ("both", BackoffKind::Both),
+];
+
+/// A [`ServerOverride`](raftworks_sim::ServerOverride) without its value.
+#[derive(Clone, Copy)]
+pub(super) enum OverrideKind {
+    ElectionTimeout,
+    Heartbeat,
+    PreVote,
+    CheckQuorum,
+    Stickiness,
+    Campaign,
+    Apply,
+    Load,
+    Rule,
+}
+
+/// Settings that can be overridden per server.
+pub(super) const OVERRIDES: [(&str, OverrideKind); 9] = [
+    ("election-timeout", OverrideKind::ElectionTimeout),
+    ("heartbeat", OverrideKind::Heartbeat),
+    ("pre-vote", OverrideKind::PreVote),
+    ("check-quorum", OverrideKind::CheckQuorum),
+    ("stickiness", OverrideKind::Stickiness),
+    ("campaign", OverrideKind::Campaign),
+    ("apply", OverrideKind::Apply),
+    ("load", OverrideKind::Load),
+    ("rule", OverrideKind::Rule),
+];
+
+/// A field of a [`LinkChange`](raftworks_sim::LinkChange).
+#[derive(Clone, Copy)]
+pub(super) enum LinkProperty {
+    Latency,
+    Loss,
+    Duplicate,
+    Corrupt,
+    Jitter,
+    Stragglers,
+    Bandwidth,
+    Capacity,
+}
+
+/// Clauses of a `link` line or a `set` action, in canonical order.
+pub(super) const LINK_CLAUSES: [(&str, LinkProperty); 8] = [
+    ("latency", LinkProperty::Latency),
+    ("loss", LinkProperty::Loss),
+    ("duplicate", LinkProperty::Duplicate),
+    ("corrupt", LinkProperty::Corrupt),
+    ("jitter", LinkProperty::Jitter),
+    ("stragglers", LinkProperty::Stragglers),
+    ("bandwidth", LinkProperty::Bandwidth),
+    ("capacity", LinkProperty::Capacity),
+];
+
+/// Clauses of a `client` line, in canonical order.
+pub const CLIENT_CLAUSES: [&str; 12] = [
+    "pause",
+    "every",
+    "outstanding",
+    "start",
+    "timeout",
+    "near",
+    "keys",
+    "reads",
+    "cas",
+    "retry",
+    "duplicate",
+    "abandon",
+];
+
+// Steps: triggers, actions and other directives.
+
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
     ("election", TriggerKind::Election),
@@ -119,6 +318,7 @@ pub(super) enum ChangeVerb {
     Quorums,
 }
 
+/// Keywords that start a membership change.
 pub(super) const CHANGE_VERBS: [(&str, ChangeVerb); 5] = [
     ("add", ChangeVerb::Add),
     ("remove", ChangeVerb::Remove),
@@ -127,113 +327,44 @@ pub(super) const CHANGE_VERBS: [(&str, ChangeVerb); 5] = [
     ("quorums", ChangeVerb::Quorums),
 ];
 
-pub(super) const OPTIONS: [&str; 18] = [
-    "pre-vote",
-    "check-quorum",
-    "stickiness",
-    "catch-up",
-    "lease",
-    "backoff",
-    "batch",
-    "window",
-    "snapshots",
-    "trailing",
-    "chunk",
-    "read-timeout",
-    "apply",
-    "load",
-    "poll-delay",
-    "api-fuzzing",
-    "limit",
-    "protection",
-];
-
-/// A [`Backoff`](raftworks_core::Backoff) without its range of timeouts.
-#[derive(Clone, Copy)]
-pub(super) enum BackoffKind {
-    Redraw,
-    Exponential,
-    CandidateRange,
-    Both,
-}
-
-pub(super) const BACKOFFS: [(&str, BackoffKind); 4] = [
-    ("redraw", BackoffKind::Redraw),
-    ("exponential", BackoffKind::Exponential),
-    ("candidates", BackoffKind::CandidateRange),
-    ("both", BackoffKind::Both),
-];
-
-/// A [`ServerOverride`](raftworks_sim::ServerOverride) without its value.
-#[derive(Clone, Copy)]
-pub(super) enum OverrideKind {
-    ElectionTimeout,
-    Heartbeat,
-    PreVote,
-    CheckQuorum,
-    Stickiness,
-    Campaign,
-    Apply,
-    Load,
-    Rule,
-}
-
-/// Settings that can be overridden per server.
-pub(super) const OVERRIDES: [(&str, OverrideKind); 9] = [
-    ("election-timeout", OverrideKind::ElectionTimeout),
-    ("heartbeat", OverrideKind::Heartbeat),
-    ("pre-vote", OverrideKind::PreVote),
-    ("check-quorum", OverrideKind::CheckQuorum),
-    ("stickiness", OverrideKind::Stickiness),
-    ("campaign", OverrideKind::Campaign),
-    ("apply", OverrideKind::Apply),
-    ("load", OverrideKind::Load),
-    ("rule", OverrideKind::Rule),
-];
-
-/// A field of a [`LinkChange`](raftworks_sim::LinkChange).
-#[derive(Clone, Copy)]
-pub(super) enum LinkProperty {
-    Latency,
-    Loss,
-    Duplicate,
-    Corrupt,
-    Jitter,
-    Stragglers,
-    Bandwidth,
-    Capacity,
-}
-
-/// Clauses of a `link` line or a `set` action, in canonical order.
-pub(super) const LINK_CLAUSES: [(&str, LinkProperty); 8] = [
-    ("latency", LinkProperty::Latency),
-    ("loss", LinkProperty::Loss),
-    ("duplicate", LinkProperty::Duplicate),
-    ("corrupt", LinkProperty::Corrupt),
-    ("jitter", LinkProperty::Jitter),
-    ("stragglers", LinkProperty::Stragglers),
-    ("bandwidth", LinkProperty::Bandwidth),
-    ("capacity", LinkProperty::Capacity),
-];
-
-/// Clauses of a `client` line, in canonical order.
-pub const CLIENT_CLAUSES: [&str; 12] = [
-    "pause",
-    "every",
-    "outstanding",
-    "start",
-    "timeout",
-    "near",
-    "keys",
-    "reads",
-    "cas",
-    "retry",
-    "duplicate",
-    "abandon",
-];
-
 /// Keywords that start a directive other than an action.
 pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
+
+// Expectations.
+
+/// The first word of a [`Condition`](crate::Condition).
+#[derive(Clone, Copy)]
+pub(super) enum ConditionKeyword {
+    Leader,
+    Commit,
+    Log,
+    Term,
+    Converged,
+    Voters,
+    Joint,
+    Response,
+}
+
+/// Keywords that start a condition other than `key=value`.
+pub(super) const CONDITIONS: [(&str, ConditionKeyword); 8] = [
+    ("leader", ConditionKeyword::Leader),
+    ("commit", ConditionKeyword::Commit),
+    ("log", ConditionKeyword::Log),
+    ("term", ConditionKeyword::Term),
+    ("converged", ConditionKeyword::Converged),
+    ("voters", ConditionKeyword::Voters),
+    ("joint", ConditionKeyword::Joint),
+    ("response", ConditionKeyword::Response),
+];
+
+/// Comparisons for event counts.
+pub(super) const COUNTS: [(&str, CountBound); 3] = [
+    ("exactly", CountBound::Exactly),
+    ("at-least", CountBound::AtLeast),
+    ("at-most", CountBound::AtMost),
+];
+
+// Captions, the picture and challenges.
 
 pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
     ("writes", CaptionTopic::Writes),
@@ -297,122 +428,4 @@ pub(super) const GOAL_CONDITIONS: [(&str, GoalKeyword); 9] = [
     ("stored", GoalKeyword::Stored),
     ("replaced", GoalKeyword::Replaced),
     ("violates", GoalKeyword::Violates),
-];
-
-/// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 35] = [
-    "title",
-    "about",
-    "show",
-    "hide",
-    "moves",
-    "par",
-    "hint",
-    "solved",
-    "servers",
-    "server",
-    "seed",
-    "until",
-    "election-timeout",
-    "heartbeat",
-    "latency",
-    "loss",
-    "duplicate",
-    "reorder",
-    "disk",
-    "application",
-    "client",
-    "log",
-    "link",
-    "members",
-    "option",
-    "rule",
-    "at",
-    "when",
-    "then",
-    "expect",
-    "goal",
-    "lost",
-    "missed",
-    "stuck",
-    "solution",
-];
-
-/// Statements that may appear at most once.
-pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
-    "title",
-    "about",
-    "show",
-    "hide",
-    "moves",
-    "par",
-    "hint",
-    "solved",
-    "servers",
-    "seed",
-    "until",
-    "election-timeout",
-    "heartbeat",
-    "latency",
-    "loss",
-    "duplicate",
-    "reorder",
-    "disk",
-    "application",
-    "members",
-];
-
-/// The first word of a [`Condition`](crate::Condition).
-#[derive(Clone, Copy)]
-pub(super) enum ConditionKeyword {
-    Leader,
-    Commit,
-    Log,
-    Term,
-    Converged,
-    Voters,
-    Joint,
-    Response,
-}
-
-/// Keywords that start a condition other than `key=value`.
-pub(super) const CONDITIONS: [(&str, ConditionKeyword); 8] = [
-    ("leader", ConditionKeyword::Leader),
-    ("commit", ConditionKeyword::Commit),
-    ("log", ConditionKeyword::Log),
-    ("term", ConditionKeyword::Term),
-    ("converged", ConditionKeyword::Converged),
-    ("voters", ConditionKeyword::Voters),
-    ("joint", ConditionKeyword::Joint),
-    ("response", ConditionKeyword::Response),
-];
-
-/// Other keywords that cannot be used as names, because they may appear in the same position.
-pub(super) const RESERVED: [&str; 19] = [
-    "and",
-    "by",
-    "at",
-    "from",
-    "to",
-    "on",
-    "as",
-    "in",
-    "after",
-    "any",
-    "every",
-    "exactly",
-    "of",
-    "term",
-    "server",
-    "client",
-    "with",
-    "without",
-    DROP_IN_FLIGHT,
-];
-
-/// Comparisons for event counts.
-pub(super) const COUNTS: [(&str, CountBound); 3] = [
-    ("exactly", CountBound::Exactly),
-    ("at-least", CountBound::AtLeast),
-    ("at-most", CountBound::AtMost),
 ];

@@ -45,7 +45,6 @@ pub(super) struct TokenCursor<'a> {
 }
 
 impl<'a> TokenCursor<'a> {
-    /// Splits `text`, which is line `number` of its file, into tokens.
     pub(super) fn new(number: u32, text: &'a str) -> Result<TokenCursor<'a>, ParseError> {
         let mut line = TokenCursor {
             number,
@@ -71,7 +70,7 @@ impl<'a> TokenCursor<'a> {
             }
 
             let (token, len) = if is_quotation_mark(first) {
-                line.quoted(rest, column)?
+                quoted(rest, number, column)?
             } else {
                 symbol_or_word(rest)
             };
@@ -83,57 +82,6 @@ impl<'a> TokenCursor<'a> {
             rest = &rest[len..];
         }
         Ok(line)
-    }
-
-    /// Lexes the quoted string at the start of `rest`. Returns the token and its length in bytes,
-    /// including the quotes.
-    ///
-    /// The escapes are `\"`, `\\`, `\n` and `\r`. Many editors replace straight quotes with curly
-    /// ones, so a string that opens with a curly quote ends at any quote. Between straight quotes,
-    /// curly quotes are ordinary text.
-    fn quoted(&self, rest: &'a str, column: u32) -> Result<(Token<'a>, usize), ParseError> {
-        let error = |offset: usize, found: Option<String>, expected: SyntaxElement| ParseError {
-            line: self.number,
-            column: column + offset as u32,
-            found,
-            expected: expected.into(),
-            suggestion: None,
-        };
-        let opening = rest.chars().next().unwrap_or('"');
-        let ends = |c: char| c == '"' || (opening != '"' && is_quotation_mark(c));
-
-        // The text is borrowed from the line unless it contains an escape.
-        let mut text: Cow<'a, str> = Cow::Borrowed("");
-        // The byte offset of the first character that is not in `text` yet.
-        let mut start = opening.len_utf8();
-        let mut characters = rest.char_indices().enumerate().skip(1);
-        while let Some((_, (at, c))) = characters.next() {
-            if !ends(c) && c != '\\' {
-                continue;
-            }
-
-            if text.is_empty() {
-                text = Cow::Borrowed(&rest[start..at]);
-            } else {
-                text.to_mut().push_str(&rest[start..at]);
-            }
-            if ends(c) {
-                return Ok((Token::Text(text), at + c.len_utf8()));
-            }
-
-            let Some((offset, (after, escaped))) = characters.next() else {
-                break;
-            };
-            let Some(unescaped) = unescape(escaped) else {
-                let found = Some(escaped.to_string());
-                return Err(error(offset, found, SyntaxElement::Escape));
-            };
-            text.to_mut().push(unescaped);
-            start = after + escaped.len_utf8();
-        }
-
-        let end = rest.chars().count();
-        Err(error(end, None, SyntaxElement::ClosingQuote))
     }
 
     pub(super) fn number(&self) -> u32 {
@@ -343,6 +291,52 @@ impl<'a> TokenCursor<'a> {
     }
 }
 
+/// Lexes the quoted string at the start of `rest`, which is at `line` and `column`. Returns the
+/// token and its length in bytes, including the quotes.
+///
+/// The escapes are `\"`, `\\`, `\n` and `\r`. Many editors replace straight quotes with curly ones,
+/// so a string that opens with a curly quote ends at any quote. Between straight quotes, curly
+/// quotes are ordinary text.
+fn quoted(rest: &str, line: u32, column: u32) -> Result<(Token<'_>, usize), ParseError> {
+    let error_at = |byte: usize, found: Option<String>, expected: SyntaxElement| ParseError {
+        line,
+        column: column + rest[..byte].chars().count() as u32,
+        found,
+        expected: expected.into(),
+        suggestion: None,
+    };
+    let opening = rest.chars().next().unwrap_or('"');
+    let is_closing = |c: char| c == '"' || (opening != '"' && is_quotation_mark(c));
+
+    // The text is borrowed from the line unless it contains an escape.
+    let mut text = Cow::Borrowed("");
+    // The byte offset of the first character that is not in `text` yet.
+    let mut start = opening.len_utf8();
+    let mut characters = rest.char_indices().skip(1);
+    while let Some((at, c)) = characters.next() {
+        if is_closing(c) {
+            text += &rest[start..at];
+            return Ok((Token::Text(text), at + c.len_utf8()));
+        }
+        if c != '\\' {
+            continue;
+        }
+
+        let Some((escaped_at, escaped)) = characters.next() else {
+            break;
+        };
+        let Some(unescaped) = unescape(escaped) else {
+            let found = Some(escaped.to_string());
+            return Err(error_at(escaped_at, found, SyntaxElement::Escape));
+        };
+        text += &rest[start..at];
+        text.to_mut().push(unescaped);
+        start = escaped_at + escaped.len_utf8();
+    }
+
+    Err(error_at(rest.len(), None, SyntaxElement::ClosingQuote))
+}
+
 /// Returns whether `c` is a straight or curly double quote.
 fn is_quotation_mark(c: char) -> bool {
     matches!(c, '"' | '\u{201c}' | '\u{201d}' | '\u{201e}')
@@ -366,19 +360,17 @@ fn symbol_or_word(rest: &str) -> (Token<'_>, usize) {
     (Token::Word(word), word.len())
 }
 
+/// Returns the word at the start of `rest`. It includes the first character, whatever that is, so
+/// the lexer always makes progress.
 fn leading_word(rest: &str) -> &str {
-    let ends = |&(at, c): &(usize, char)| {
+    let is_delimiter = |&(at, c): &(usize, char)| {
         c.is_whitespace()
+            || c == '#'
             || is_quotation_mark(c)
             || SYMBOLS.iter().any(|symbol| rest[at..].starts_with(symbol))
-            || (c == '#' && at > 0)
     };
-    let end = rest
-        .char_indices()
-        .find(ends)
-        .map_or(rest.len(), |(at, _)| at);
-
-    // Always consume at least one character, so that the lexer makes progress.
-    let min_len = rest.chars().next().map_or(0, char::len_utf8);
-    &rest[..end.max(min_len)]
+    match rest.char_indices().skip(1).find(is_delimiter) {
+        Some((end, _)) => &rest[..end],
+        None => rest,
+    }
 }

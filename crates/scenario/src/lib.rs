@@ -9,11 +9,11 @@
 //! seek to any event.
 //!
 //! - `syntax_tree`: the types that represent a parsed scenario.
-//! - `picture` and `challenge`: how the cluster is drawn, and the goals of a puzzle.
+//! - `picture`: how the cluster is drawn.
 //! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
 //! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
 //! - `format` and `completion`: the formatter and autocompletion.
-//! - `scheduler` and `script`: decide when each step is due, and perform it.
+//! - `trigger`, `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
 //! - [`leadership`]: the acting leader, and the servers that are available to it.
 //! - [`significant`]: the events that are worth reporting, such as a deposed leader.
@@ -57,6 +57,7 @@ mod script;
 pub mod significant;
 mod syntax;
 mod syntax_tree;
+mod trigger;
 mod validate;
 
 pub use completion::{Completion, complete};

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::{Action, Author, EventKind, Host, Observer, Selector, World};
+use raftworks_sim::{Action, Author, ClientId, EventKind, Host, Observer, Selector, World};
 
 use crate::{Bet, CaptionTopic, Details, Directive, QuizQuestion, Scenario, StepScheduler};
 
@@ -109,14 +109,14 @@ impl Script {
             .filter(|&time| limit.is_none_or(|limit| time < limit));
 
         // The world stops short of the step's time, so a step precedes simultaneous events.
-        let has_run_event = world.step_before(step_at.or(limit), observer);
-        if !has_run_event {
-            match step_at {
-                Some(time) if world.abort_reason().is_none() => {
-                    self.run_step(world, time, observer);
-                }
-                _ => return false,
+        if !world.step_before(step_at.or(limit), observer) {
+            let Some(time) = step_at else {
+                return false;
+            };
+            if world.abort_reason().is_some() {
+                return false;
             }
+            self.run_step(world, time, observer);
         }
 
         self.observe(world);
@@ -201,11 +201,11 @@ impl Script {
 
         match self.scheduler.take_due(time) {
             Some(Directive::Act(action)) => {
-                return self.perform(world, action, Author::Scenario, observer);
+                self.perform(world, action, Author::Scenario, observer);
             }
             Some(Directive::Invite(action)) => {
                 let action = default_action(world, action);
-                return self.perform(world, action, Author::Scenario, observer);
+                self.perform(world, action, Author::Scenario, observer);
             }
             Some(Directive::Say {
                 text,
@@ -216,17 +216,22 @@ impl Script {
             }) => {
                 self.details |= reveals;
                 self.say(world, text, about, &outlines, bet);
+                world.narrate(observer);
             }
             Some(Directive::Ask(question)) => {
                 let caption = self.show_caption(world, Arc::clone(&question.text));
                 caption.about = question.topic;
                 caption.question = Some(question);
+                world.narrate(observer);
             }
-            Some(Directive::Takeaway(text)) => self.show_caption(world, text).is_takeaway = true,
-            Some(Directive::Name { .. }) | None => {}
+            Some(Directive::Takeaway(text)) => {
+                self.show_caption(world, text).is_takeaway = true;
+                world.narrate(observer);
+            }
+            Some(Directive::Name { .. }) | None => {
+                world.narrate(observer);
+            }
         }
-
-        world.narrate(observer);
     }
 
     fn say(
@@ -324,10 +329,10 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
     if let Some(target) = wanted.target() {
         // A request that names no server goes to the one that the user's client takes for the
         // leader.
-        let chosen = action.target().map_or_else(
-            || vec![world.clients()[0].leader_hint()],
-            |chosen| world.resolve(&chosen),
-        );
+        let chosen = match action.target() {
+            Some(selector) => world.resolve(&selector),
+            None => vec![world.clients()[ClientId::USER.0 as usize].leader_hint()],
+        };
         return matches!(chosen[..], [one] if world.resolve(&target).contains(&one));
     }
 

@@ -49,7 +49,7 @@ pub(super) enum ReferenceKind {
 }
 
 impl ReferenceKind {
-    /// Returns the keywords of the settings that the reference is checked against.
+    /// Returns the keywords of the settings that must have parsed for the check to be meaningful.
     fn required_settings(self) -> &'static [&'static str] {
         match self {
             // The parser recovers the definition of a name even from a line with an error.
@@ -87,23 +87,7 @@ pub(super) fn validate(
             return None;
         }
 
-        let mismatch = match reference.kind {
-            ReferenceKind::Name => check_name(reference, &names),
-            ReferenceKind::NewName => None,
-            ReferenceKind::Server(id) => check_server(reference.line, id, scenario),
-            ReferenceKind::ServerCount(count) => check_server_count(count, scenario),
-            ReferenceKind::Client(id) => check_client(id, scenario),
-            ReferenceKind::Every(every_us) => check_attack_rate(reference.line, every_us, scenario),
-            ReferenceKind::Deadline(time) => check_deadline(time, scenario),
-            ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server) => {
-                // A conflict between the two timers is reported once, on the later line.
-                if last_timer(references, server) != Some(reference) {
-                    return None;
-                }
-                check_timers(reference, server, scenario)
-            }
-        }?;
-
+        let mismatch = check_reference(reference, references, &names, scenario)?;
         Some(ParseError {
             line: reference.line,
             column: reference.column,
@@ -132,6 +116,30 @@ impl Mismatch {
     }
 }
 
+fn check_reference(
+    reference: &Reference,
+    references: &[Reference],
+    names: &[&str],
+    scenario: &Scenario,
+) -> Option<Mismatch> {
+    match reference.kind {
+        ReferenceKind::Name => check_name(reference, names),
+        ReferenceKind::NewName => None,
+        ReferenceKind::Server(id) => check_server(reference.line, id, scenario),
+        ReferenceKind::ServerCount(count) => check_server_count(count, scenario),
+        ReferenceKind::Client(id) => check_client(id, scenario),
+        ReferenceKind::Every(every_us) => check_attack_rate(reference.line, every_us, scenario),
+        ReferenceKind::Deadline(time) => check_deadline(time, scenario),
+        ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server) => {
+            // A conflict between the two timers is reported once, on the later line.
+            if last_timer(references, server) != Some(reference) {
+                return None;
+            }
+            check_timers(reference, server, scenario)
+        }
+    }
+}
+
 fn check_name(reference: &Reference, names: &[&str]) -> Option<Mismatch> {
     if names.contains(&reference.found.as_str()) {
         return None;
@@ -151,17 +159,21 @@ fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Option<Mismatch
         return None;
     }
 
-    let is_setting = scenario.steps.iter().all(|step| step.line != line)
-        && scenario
-            .expectations
-            .iter()
-            .all(|expectation| expectation.line != line);
-    let servers = if is_setting {
+    let servers = if is_setting(line, scenario) {
         scenario.cluster.servers
     } else {
         max_servers(scenario)
     };
     (id.0 > servers).then(|| Mismatch::outside(InputLimit::Server, servers))
+}
+
+fn is_setting(line: u32, scenario: &Scenario) -> bool {
+    let is_step = scenario.steps.iter().any(|step| step.line == line);
+    let is_expectation = scenario
+        .expectations
+        .iter()
+        .any(|expectation| expectation.line == line);
+    !is_step && !is_expectation
 }
 
 fn check_server_count(count: u32, scenario: &Scenario) -> Option<Mismatch> {
@@ -214,8 +226,9 @@ fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Option<Mi
     };
 
     let servers = max_servers(scenario);
-    let matches = |selector| max_matches(selector, scenario, servers);
-    let messages = matches(&message.from) * matches(&message.to);
+    let senders = max_matches(&message.from, scenario, servers);
+    let receivers = max_matches(&message.to, scenario, servers);
+    let messages = senders * receivers;
 
     // Rounding up to whole milliseconds would impose a minimum even on a single message. That
     // attack is exempt, like the repeating steps that are not attacks.
@@ -245,7 +258,6 @@ fn max_matches(selector: &Selector, scenario: &Scenario, servers: u64) -> u64 {
             .map(|selector| max_matches(selector, scenario, servers))
             .sum(),
         Selector::Named(name) => max_named(name, scenario, servers),
-        // The other selectors match a group, which is at most the whole cluster.
         _ => servers,
     };
     max.min(servers)
@@ -280,7 +292,6 @@ fn check_deadline(time: Time, scenario: &Scenario) -> Option<Mismatch> {
     (time > until).then(|| Mismatch::new(Expected::NotAfter(until)))
 }
 
-/// Returns the last heartbeat interval or election timeout that is set for `server`.
 fn last_timer(references: &[Reference], server: Option<ServerId>) -> Option<&Reference> {
     let timers = [
         ReferenceKind::Heartbeat(server),

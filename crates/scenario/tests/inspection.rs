@@ -30,7 +30,6 @@ enum Source {
     Client,
 }
 
-/// Returns the source of `event` if it is the one that `upcoming` announced.
 fn matching_source(upcoming: &UpcomingKind, event: &EventKind) -> Option<Source> {
     match (upcoming, event) {
         (

@@ -86,7 +86,6 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Adds a cause, unless `event` is listed already.
     fn add(&mut self, event: u64, effect: u64, link: CausalLink) {
         assert!(event < effect, "a cause precedes its effect");
         if self.causes.iter().all(|known| known.event != event) {
@@ -340,8 +339,8 @@ impl<'a> Search<'a> {
         None
     }
 
-    /// Returns the action that dropped `message` between the events `sent` and `loss`. There is none
-    /// if a flapping link lost it.
+    /// Returns the action that dropped `message` between the events `sent` and `loss`. There is
+    /// none if a flapping link lost it.
     fn cut_in_flight(&self, message: MessageId, sent: u64, loss: u64) -> Option<u64> {
         let is_dropped = |world: &ScenarioWorld| {
             world

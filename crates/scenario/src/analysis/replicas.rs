@@ -102,7 +102,6 @@ pub(super) fn first_conflict(world: &ScenarioWorld, one: &Host, other: &Host) ->
     indexes.rev().take_while(differs).last()
 }
 
-/// Returns whether two running servers hold different values at the same applied index.
 fn have_diverged(one: &Host, other: &Host) -> bool {
     one.is_running()
         && other.is_running()

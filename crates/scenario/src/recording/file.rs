@@ -5,7 +5,6 @@
 //! implementation could read them.
 
 use std::collections::BTreeMap;
-use std::fmt::{self, Write as _};
 
 use raftworks_sim::external::{
     Capabilities, Change, Input, LogChange, Membership, MessageInfo, NodeError, NodeErrorKind,
@@ -14,24 +13,12 @@ use raftworks_sim::external::{
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::ReportedFailure;
+use super::text::Text;
 use crate::{Scenario, ScenarioWorld};
 
 pub(super) const FORMAT: &str = "raftworks-recording";
 pub(super) const VERSION: u64 = 1;
 pub(super) const SIMULATOR: &str = env!("CARGO_PKG_VERSION");
-
-/// The highest index that a state machine may reach.
-const MAX_APPLIED_INDEX: u64 = 500_000;
-
-/// The maximum number of entries and records that restarts and snapshots may process again.
-const MAX_REPROCESSED: u64 = 50_000_000;
-
-/// The number of disk records that count as one entry toward [`MAX_REPROCESSED`].
-const RECORDS_PER_ENTRY: u64 = 10;
-
-/// The most entries that one snapshot counts toward [`MAX_REPROCESSED`]. The simulator rejects a
-/// far higher index, and a recording of that error must remain playable.
-const MAX_SNAPSHOT_COST: u64 = MAX_REPROCESSED / 10;
 
 /// The part of a file that is the same in every version of the format.
 #[derive(Deserialize)]
@@ -185,46 +172,6 @@ impl File {
         }
         json + "\n"
     }
-
-    /// Returns whether a few steps would cause a lot of work.
-    ///
-    /// A restart, a new or restored snapshot, or an entry that is applied again can make the
-    /// simulator process the whole log, so a small file could otherwise take hours to play.
-    pub(super) fn is_too_expensive(&self) -> bool {
-        let mut highest = 0;
-        let mut rewinds = 0_u64;
-        let mut writes = 0_u64;
-        for tape in &self.tapes {
-            let mut applied = 0;
-            for output in tape.steps.iter().flat_map(|step| &step.outputs) {
-                match *output {
-                    RecordedOutput::Apply(index, _) if index > applied => applied = index,
-                    RecordedOutput::Apply(index, _) | RecordedOutput::Restore(index) => {
-                        applied = index;
-                        rewinds += 1;
-                    }
-                    RecordedOutput::Write | RecordedOutput::Save => writes += 1,
-                    _ => {}
-                }
-                highest = highest.max(applied);
-            }
-        }
-
-        // Check this first, so that the products below cannot overflow.
-        if highest > MAX_APPLIED_INDEX {
-            return true;
-        }
-
-        // Each rewind or start may process every entry, and each start may copy every record.
-        let starts = self.tapes.len() as u64;
-        let reprocessed = (rewinds + starts) * highest + starts * writes / RECORDS_PER_ENTRY;
-        let covered: u64 = self
-            .tapes
-            .iter()
-            .map(RecordedTape::entries_in_snapshots)
-            .sum();
-        reprocessed > MAX_REPROCESSED || covered > MAX_REPROCESSED
-    }
 }
 
 /// The distinct messages of a file that is being written.
@@ -239,7 +186,7 @@ impl MessageTable {
     /// Adds a message unless an equal one is present, and returns its position.
     fn insert(&mut self, payload: &Opaque, info: MessageInfo) -> usize {
         let text = MessageText::new(&format_args!("{payload:?}"));
-        let positions = self.positions.entry(text.0.clone()).or_default();
+        let positions = self.positions.entry(text.as_str().to_owned()).or_default();
         let known = positions
             .iter()
             .rfind(|&&position| self.messages[position].info == info);
@@ -267,19 +214,6 @@ impl RecordedTape {
             incarnation: tape.setup().incarnation,
             steps,
         }
-    }
-
-    /// Returns the total number of entries that the reported snapshots cover.
-    fn entries_in_snapshots(&self) -> u64 {
-        let mut index = 0;
-        let mut total = 0;
-        for change in self.steps.iter().filter_map(|step| step.status.as_ref()) {
-            if change.snapshot_index.is_some() || change.snapshot_term.is_some() {
-                index = change.snapshot_index.unwrap_or(index);
-                total += index.min(MAX_SNAPSHOT_COST);
-            }
-        }
-        total
     }
 }
 
@@ -387,7 +321,7 @@ macro_rules! status_change {
             $(
                 #[serde(default, deserialize_with = "present")]
                 #[serde(skip_serializing_if = "Option::is_none")]
-                $field: Option<$type>,
+                pub(super) $field: Option<$type>,
             )*
         }
 
@@ -427,57 +361,4 @@ fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
-}
-
-/// One line of at most `MAX` characters, without control characters. Longer text is truncated and
-/// ends in an ellipsis.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "String")]
-pub(super) struct Text<const MAX: usize>(String);
-
-impl<const MAX: usize> Text<MAX> {
-    pub(super) fn new(value: &dyn fmt::Display) -> Text<MAX> {
-        let mut writer = Truncating {
-            text: String::new(),
-            room: MAX,
-        };
-        if write!(writer, "{value}").is_err() {
-            writer.text.pop();
-            writer.text.push('\u{2026}');
-        }
-        Text(writer.text)
-    }
-
-    pub(super) fn as_str(&self) -> &str {
-        &self.0
-    }
-}
-
-impl<const MAX: usize> From<String> for Text<MAX> {
-    fn from(text: String) -> Text<MAX> {
-        Text::new(&text)
-    }
-}
-
-/// Writes the text without quotes, as the `Debug` text of the message that it stands for.
-impl<const MAX: usize> fmt::Debug for Text<MAX> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-/// A writer that fails once it is full, so that the rest of a large value is never formatted.
-struct Truncating {
-    text: String,
-    room: usize,
-}
-
-impl fmt::Write for Truncating {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        for c in text.chars() {
-            self.room = self.room.checked_sub(1).ok_or(fmt::Error)?;
-            self.text.push(if c.is_control() { ' ' } else { c });
-        }
-        Ok(())
-    }
 }

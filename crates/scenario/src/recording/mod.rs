@@ -7,12 +7,15 @@
 //! read.
 //!
 //! - `file`: the JSON format, which `docs/recordings.md` describes.
+//! - `cost` and `text`: the limits on the work and on the strings in an untrusted file.
 //! - `playback`: the implementation that returns the recorded results.
 //! - `reported`: the failure that a test found with checks of its own.
 
+mod cost;
 mod file;
 mod playback;
 mod reported;
+mod text;
 
 use std::fmt;
 use std::sync::Arc;
@@ -105,7 +108,7 @@ impl Recording {
         }
 
         let file: File = serde_json::from_str(text)?;
-        if file.events > Recording::MAX_EVENTS || file.is_too_expensive() {
+        if file.events > Recording::MAX_EVENTS || cost::is_too_expensive(&file.tapes) {
             return Err(RecordingError::TooLong);
         }
 
@@ -247,7 +250,7 @@ impl From<serde_json::Error> for RecordingError {
         RecordingError::Syntax {
             line,
             column: column.max(1),
-            message: file::Text::<300>::new(&message).as_str().to_owned(),
+            message: text::Text::<300>::new(&message).as_str().to_owned(),
         }
     }
 }

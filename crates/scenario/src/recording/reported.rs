@@ -4,8 +4,8 @@ use std::any::Any;
 
 use serde::{Deserialize, Serialize};
 
-use super::file::Text;
 use super::playback::Playback;
+use super::text::Text;
 use crate::Scenario;
 
 /// The failure that a test reported for a recorded run. Nothing verifies it, so show it only as the

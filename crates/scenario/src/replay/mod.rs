@@ -2,13 +2,18 @@
 //! later.
 //!
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
-//! - [`event_index`]: a compact summary of every event.
+//! - `mark`: the notable events that the timeline draws.
+//! - [`event_index`]: a compact summary of every event. `event_summary` and `payload_summary`
+//!   encode one.
 //! - [`fingerprint`]: the digest that tells apart builds whose runs differ.
 //! - `next_change`: finds the next moment at which the cluster visibly changes.
 //! - [`export`]: saves a run as a scenario file.
 
 pub mod event_index;
+mod event_summary;
 pub mod export;
 pub mod fingerprint;
+mod mark;
 mod next_change;
+mod payload_summary;
 pub mod run;

@@ -9,8 +9,8 @@ use crate::{GoalCondition, Run, ScenarioWorld, SetbackHit};
 const MAX_WAIT_US: u64 = 200_000;
 /// The most events to simulate in one search, or in the preparation of a challenge.
 const MAX_EVENTS: u64 = 50_000;
-/// The most events to simulate in one search, times the number of servers. An event takes longer in a
-/// larger cluster, and the page is blocked meanwhile.
+/// The most events to simulate in one search, times the number of servers. An event takes longer in
+/// a larger cluster, and the page is blocked meanwhile.
 const MAX_SEARCH_WORK: u64 = 250_000;
 
 /// The state whose changes are worth stopping at.
@@ -47,8 +47,8 @@ impl VisibleState {
 }
 
 impl Run {
-    /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log or
-    /// a commit index, a response to a client, a goal or a setback. If nothing changes, returns
+    /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log
+    /// or a commit index, a response to a client, a goal or a setback. If nothing changes, returns
     /// the time 200 ms later.
     ///
     /// If the next goal of a challenge is a period without a leader, the search covers that period
@@ -78,8 +78,8 @@ impl Run {
             && self.next_change(now) == now.after_us(MAX_WAIT_US)
     }
 
-    /// Moves the playhead forward to where the user takes over a challenge: after the scenario's last
-    /// step. Does nothing in any other scenario.
+    /// Moves the playhead forward to where the user takes over a challenge: after the scenario's
+    /// last step. Does nothing in any other scenario.
     pub fn seek_challenge_start(&mut self) {
         if !self.scenario().is_challenge() {
             return;

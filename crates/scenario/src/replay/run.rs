@@ -27,64 +27,21 @@
 use std::sync::Arc;
 
 use raftworks_check::downtime::Downtime;
-use raftworks_core::{CommitReason, Note, ServerId, Term, Time};
+use raftworks_core::{Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
-use raftworks_sim::{Action, Effect, Event, EventKind, Fault};
+use raftworks_sim::{Action, Event};
 
-use crate::replay::event_index::EventIndex;
+use super::event_index::EventIndex;
+use super::mark::mark_kinds;
+pub use super::mark::{MarkKind, RunMark};
 use crate::significant::Journal;
 use crate::{RunAction, Scenario, ScenarioWorld};
 
-/// Number of events between checkpoints of a small cluster. Replaying this many takes a few milliseconds.
+/// Number of events between checkpoints of a small cluster. Replaying this many takes a few
+/// milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
 /// A large cluster waits [`CHECKPOINT_EVENTS`] between checkpoints for every this many links.
 const CHECKPOINT_LINKS: u64 = 200;
-
-/// The kind of event that a [`RunMark`] records.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum MarkKind {
-    /// A server started an election.
-    Election,
-    /// A leader was elected.
-    Leader,
-    /// A leader advanced its commit index.
-    Commit,
-    /// A server crashed.
-    Crash,
-    /// A server restarted.
-    Restart,
-    /// A server was paused.
-    Pause,
-    /// A server was resumed.
-    Resume,
-    /// Links were cut.
-    Partition,
-    /// Links were restored.
-    Heal,
-    /// A client request completed.
-    ClientDone,
-    /// The scenario showed a caption.
-    Caption,
-    /// A property was violated.
-    Violation,
-    /// Any other action by the user or the scenario.
-    Other,
-}
-
-/// A notable event, recorded for display on the timeline.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct RunMark {
-    /// Index of the event.
-    pub number: u64,
-    /// Time of the event.
-    pub time: Time,
-    /// Kind of event.
-    pub kind: MarkKind,
-    /// The affected server, if any. For an action on a group of servers, the first of them.
-    pub server: Option<ServerId>,
-    /// That server's term after the event, or 0 if there is no server.
-    pub term: Term,
-}
 
 /// A deterministic simulation with a playhead that can move forward and backward.
 #[derive(Clone, Debug)]
@@ -114,8 +71,8 @@ pub struct Run {
 }
 
 impl Run {
-    /// The number of events after which [`Run::next_event_by`] and [`Run::seek_time`] stop. It bounds
-    /// the memory of a run.
+    /// The number of events after which [`Run::next_event_by`] and [`Run::seek_time`] stop. It
+    /// bounds the memory of a run.
     pub const MAX_EVENTS: u64 = 5_000_000;
 
     /// Creates a run without user actions, with the playhead at the start.
@@ -138,11 +95,8 @@ impl Run {
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         world.record_downtime();
 
-        // A checkpoint copies every link, so its size grows with the square of the cluster's.
-        let endpoints = scenario.cluster.servers + scenario.cluster.clients.len() as u64;
         Run {
-            checkpoint_events: CHECKPOINT_EVENTS
-                * (endpoints * endpoints / CHECKPOINT_LINKS).max(1),
+            checkpoint_events: checkpoint_interval(&scenario),
             scenario,
             seed,
             actions,
@@ -337,10 +291,9 @@ impl Run {
     /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
         let index = self.checkpoint_index(moment);
-        let base = index as u64 * self.checkpoint_events;
         // Events cannot be undone, so going back needs a checkpoint. Going forward uses one only as
         // a shortcut.
-        if moment < self.moment() || base > self.moment() {
+        if moment < self.moment() || self.is_checkpoint_ahead(index) {
             self.restore_checkpoint(index);
         }
 
@@ -353,18 +306,19 @@ impl Run {
 
     /// Moves the playhead to just after the last event at or before `time`.
     pub fn seek_time(&mut self, time: Time) {
-        if time < self.world.now() || self.moment() < self.frontier {
-            let after = self
-                .checkpoints
-                .partition_point(|world| world.now() <= time);
-            let index = after.saturating_sub(1);
-            let base = index as u64 * self.checkpoint_events;
-            if time < self.world.now() || base > self.moment() {
-                self.restore_checkpoint(index);
-            }
+        let reached = self
+            .checkpoints
+            .partition_point(|world| world.now() <= time);
+        let index = reached.saturating_sub(1);
+        if time < self.world.now() || self.is_checkpoint_ahead(index) {
+            self.restore_checkpoint(index);
         }
 
         while self.next_event_by(time).is_some() {}
+    }
+
+    fn is_checkpoint_ahead(&self, index: usize) -> bool {
+        index as u64 * self.checkpoint_events > self.moment()
     }
 
     /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
@@ -448,6 +402,35 @@ impl Run {
         self.world_at(number + 1).last_event().cloned()
     }
 
+    /// Returns a cursor positioned after `moment` events, clamped to the frontier.
+    pub fn cursor_at(&self, moment: u64) -> RunCursor {
+        let moment = moment.min(self.frontier);
+        let mut cursor = RunCursor {
+            world: ScenarioWorld::clone(self.checkpoint(moment)),
+        };
+        // Start from the playhead if it is closer than the checkpoint.
+        if self.moment() <= moment && self.moment() > cursor.moment() {
+            cursor.world = self.world.clone();
+        }
+
+        while cursor.moment() < moment {
+            if cursor.step(self).is_none() {
+                break;
+            }
+        }
+        cursor
+    }
+
+    /// Returns the last checkpoint at or before `moment`.
+    pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
+        &self.checkpoints[self.checkpoint_index(moment)]
+    }
+
+    fn checkpoint_index(&self, moment: u64) -> usize {
+        let last = self.checkpoints.len() - 1;
+        last.min((moment / self.checkpoint_events) as usize)
+    }
+
     fn next_action(&self) -> Option<&RunAction> {
         self.action_at(self.moment())
     }
@@ -488,53 +471,12 @@ impl Run {
     }
 }
 
-/// Returns the kind and the server of each mark that follows from `event` alone.
-fn mark_kinds(event: &Event) -> Vec<(MarkKind, Option<ServerId>)> {
-    let mut kinds = Vec::new();
-    if let EventKind::Acted {
-        action,
-        groups,
-        skipped: None,
-        ..
-    } = &event.kind
-    {
-        let server = match groups.as_slice() {
-            [group] => group.first().copied(),
-            _ => None,
-        };
-        kinds.push((kind_of(action), server));
-    }
-
-    for (server, note) in &event.notes {
-        let kind = match note {
-            Note::ElectionStarted { .. } => MarkKind::Election,
-            Note::LeaderElected { .. } => MarkKind::Leader,
-            Note::CommitAdvanced {
-                reason: CommitReason::Majority,
-                ..
-            } => MarkKind::Commit,
-            _ => continue,
-        };
-        kinds.push((kind, Some(*server)));
-    }
-
-    let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
-    if event.effects.iter().any(is_completion) {
-        kinds.push((MarkKind::ClientDone, None));
-    }
-    kinds
-}
-
-fn kind_of(action: &Action) -> MarkKind {
-    match action {
-        Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => MarkKind::Crash,
-        Action::Restart(_) => MarkKind::Restart,
-        Action::Pause(_) => MarkKind::Pause,
-        Action::Resume(_) => MarkKind::Resume,
-        Action::Cut { .. } | Action::Partition(..) => MarkKind::Partition,
-        Action::Restore { .. } | Action::Heal => MarkKind::Heal,
-        _ => MarkKind::Other,
-    }
+/// Returns the number of events between checkpoints. A checkpoint copies every link, so its size
+/// grows with the square of the cluster's.
+fn checkpoint_interval(scenario: &Scenario) -> u64 {
+    let endpoints = scenario.cluster.servers + scenario.cluster.clients.len() as u64;
+    let links = endpoints * endpoints;
+    CHECKPOINT_EVENTS * (links / CHECKPOINT_LINKS).max(1)
 }
 
 /// A cursor for replaying the simulated part of a run without moving its playhead.
@@ -544,37 +486,6 @@ fn kind_of(action: &Action) -> MarkKind {
 #[derive(Clone, Debug)]
 pub struct RunCursor {
     world: ScenarioWorld,
-}
-
-impl Run {
-    /// Returns a cursor positioned after `moment` events, clamped to the frontier.
-    pub fn cursor_at(&self, moment: u64) -> RunCursor {
-        let moment = moment.min(self.frontier);
-        let mut cursor = RunCursor {
-            world: ScenarioWorld::clone(self.checkpoint(moment)),
-        };
-        // Start from the playhead if it is closer than the checkpoint.
-        if self.moment() <= moment && self.moment() > cursor.moment() {
-            cursor.world = self.world.clone();
-        }
-
-        while cursor.moment() < moment {
-            if cursor.step(self).is_none() {
-                break;
-            }
-        }
-        cursor
-    }
-
-    /// Returns the last checkpoint at or before `moment`.
-    pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
-        &self.checkpoints[self.checkpoint_index(moment)]
-    }
-
-    fn checkpoint_index(&self, moment: u64) -> usize {
-        let last = self.checkpoints.len() - 1;
-        last.min((moment / self.checkpoint_events) as usize)
-    }
 }
 
 impl RunCursor {

@@ -1,7 +1,8 @@
 //! Counts the user's moves in a challenge, and checks its goals and setbacks.
 //!
-//! The challenge begins once the scenario's last step has run. From then on, the next goal is checked
-//! after every event, so any sequence of permitted moves that meets the goals in order is a solution.
+//! The challenge begins once the scenario's last step has run. From then on, the next goal is
+//! checked after every event, so any sequence of permitted moves that meets the goals in order is a
+//! solution.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -22,8 +23,8 @@ use raftworks_sim::{Action, Author, EventKind, Host};
 
 use super::ScenarioWorld;
 use super::conditions::evaluate;
-use crate::scheduler::is_triggered;
 use crate::significant::logs_with;
+use crate::trigger::is_triggered;
 use crate::{Challenge, GoalCondition, SetbackKind};
 
 /// The user's progress in a challenge. It no longer changes once all goals are met.
@@ -159,7 +160,7 @@ impl ChallengeProgress {
         }
     }
 
-    /// Remembers the commands that leaders have just appended, once the challenge has begun.
+    /// Once the challenge has begun, remembers a leader's new last entry if it is a command.
     fn record_writes(&mut self, world: &ScenarioWorld) {
         let log_end = |host: &Host| host.node().log().last();
         for (host, before) in world.hosts().iter().zip(&self.log_ends) {

@@ -82,7 +82,7 @@ fn update_tail(host: &Host, tail: &mut VecDeque<Entry<Command>>) {
         return;
     }
 
-    // Drop the copies of entries that the log no longer has.
+    // Drop the trailing copies that no longer match the log.
     while let Some(copy) = tail.back()
         && log.get(copy.index).map(Entry::position) != Some(copy.position())
     {

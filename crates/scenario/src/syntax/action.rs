@@ -1,37 +1,29 @@
-//! Parses the actions of the scenario language, such as `crash leader`. This includes the arguments
-//! that select a server (here `leader`) or identify a message.
+//! Parses the actions of the scenario language, such as `crash leader`.
 //!
 //! The simulator prints actions. Only a [`RunAction`], which adds a position in a run, is printed
 //! here.
 
 use std::fmt::{self, Display, Formatter};
 
-use raftworks_core::{Index, ServerId, Term};
-use raftworks_sim::notation::{
-    DROP_IN_FLIGHT, DisplayMicros, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
-};
-use raftworks_sim::settings::MAX_SERVERS;
-use raftworks_sim::{
-    Action, Address, Attack, ClientId, Fault, InFlightPolicy, LinkChange, MemberChange, MessageId,
-    ReadMode, Recipient, Selector,
-};
+use raftworks_core::Term;
+use raftworks_sim::notation::{DROP_IN_FLIGHT, DisplayMicros, MESSAGE_KEYWORDS, VERBS};
+use raftworks_sim::{Action, Address, ClientId, InFlightPolicy, MemberChange, MessageId, Selector};
 
 use super::Parsed;
 use super::attack::{attack, is_message_filter};
 use super::fault::{crash, fault};
+use super::link::{endpoints, link_change};
 use super::option::{members, on_or_off, quorums, runtime_setting};
-use super::value::{
-    delay_distribution, is_name, key_and_value, number, percentage, positive_or_off, time,
-    value_text,
-};
-use crate::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::keywords::{ChangeVerb, FAULT_VERBS, LINK_CLAUSES, LinkProperty};
+use super::request::{compare_and_set, read, sender, submit, write};
+use super::selector::{optional_target, selector, server, single_selector};
+use super::value::number;
+use crate::expected_input::{Expected, SyntaxElement};
+use crate::keywords::{ChangeVerb, FAULT_VERBS};
 use crate::lexer::{Token, TokenCursor};
 use crate::syntax_tree::RunAction;
-use crate::validate::ReferenceKind;
 
 /// Parses a verb and its arguments. For `a <-> b`, it returns only the action from `a` to `b`, and
-/// [`way_back`] supplies the other.
+/// [`way_back`](super::link::way_back) supplies the other.
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
@@ -152,113 +144,11 @@ fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
     Ok(groups)
 }
 
-/// Parses the arguments of `write`. With both a server and a sender, it is sent only once.
-fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let (key, value) = key_and_value(line)?;
-    let to = optional_target(line, "to")?;
-
-    if let Some(to) = to.clone()
-        && let Some(client) = sender(line)?
-    {
-        return Ok(Action::WriteOnce {
-            client,
-            key,
-            value,
-            to,
-        });
-    }
-    Ok(Action::Write { key, value, to })
-}
-
-/// Parses an optional clause such as `from client 1`.
-fn sender(line: &mut TokenCursor<'_>) -> Parsed<Option<ClientId>> {
-    if !line.take_word("from") {
-        return Ok(None);
-    }
-    line.require_word("client")?;
-
-    let expected = (InputLimit::Client, super::MAX_CLIENTS as u64);
-    let is_valid = |id: &u32| *id as usize <= super::MAX_CLIENTS;
-    let id = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
-    Ok(Some(ClientId(id)))
-}
-
-/// Parses the arguments of `read`. With both a server and a sender, it is sent only once.
-fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, InputLimit::Key)?;
-    let mode = line.take_one_of(&READ_MODES).unwrap_or(ReadMode::Index);
-    let to = optional_target(line, "to")?;
-
-    if let Some(to) = to.clone()
-        && let Some(client) = sender(line)?
-    {
-        return Ok(Action::ReadOnce {
-            client,
-            key,
-            mode,
-            to,
-        });
-    }
-    Ok(Action::Read { key, mode, to })
-}
-
-fn submit(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let is_write = line.require_one_of(
-        SyntaxElement::WriteOrRead,
-        &[("write", true), ("read", false)],
-    )?;
-    let key = value_text(line, InputLimit::Key)?;
-    let mut value = None;
-    if is_write {
-        line.require_symbol("=")?;
-        value = Some(value_text(line, InputLimit::Value)?);
-    }
-
-    let to = match optional_target(line, "to")? {
-        Some(server) => Recipient::Server(server),
-        None => optional_target(line, "near")?.map_or(Recipient::Leader, Recipient::LeaderNear),
-    };
-    let client = sender(line)?.unwrap_or(ClientId::USER);
-    Ok(Action::Submit {
-        client,
-        key,
-        value,
-        to,
-    })
-}
-
-fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, InputLimit::Key)?;
-    // Only the bare keyword means "no value". In quotes, it is an ordinary string.
-    let expected = if line.take_word(NOTHING) {
-        None
-    } else {
-        Some(value_text(line, InputLimit::ExpectedValue)?)
-    };
-    let value = value_text(line, InputLimit::Value)?;
-    let to = optional_target(line, "to")?;
-
-    Ok(Action::CompareAndSet {
-        key,
-        expected,
-        value,
-        to,
-    })
-}
-
 /// Returns whether `duplicate` is followed by `request` without a message number. That form resends
 /// the user's last request.
 fn is_user_request(line: &TokenCursor<'_>) -> bool {
     let next = line.peek_second();
     line.peek_word() == Some("request") && matches!(next, None | Some(Token::Word("to")))
-}
-
-/// Parses an optional clause consisting of `word` and a selector, such as `to 3`.
-fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Option<Selector>> {
-    if line.take_word(word) {
-        return Ok(Some(single_selector(line)?));
-    }
-    Ok(None)
 }
 
 fn change_members(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<Action> {
@@ -268,7 +158,6 @@ fn change_members(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<Action
     })
 }
 
-/// Parses the arguments that follow `verb`.
 pub(super) fn member_change(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
     Ok(match verb {
         ChangeVerb::Add => {
@@ -295,7 +184,7 @@ pub(super) fn member_change(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Par
 pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     let kind = line.require_one_of(SyntaxElement::MessageKind, &MESSAGE_KEYWORDS)?;
     let is_valid = |n: &u32| *n > 0;
-    let number = line.require(SyntaxElement::MessageNumber, |word| {
+    let ordinal = line.require(SyntaxElement::MessageNumber, |word| {
         word.parse().ok().filter(is_valid)
     })?;
 
@@ -309,7 +198,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     let term = if between_servers {
         line.require_word("in")?;
         line.require_word("term")?;
-        self::number(line, SyntaxElement::TermNumber)?
+        number(line, SyntaxElement::TermNumber)?
     } else {
         0
     };
@@ -319,7 +208,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
         to,
         kind,
         term: Term(term),
-        number,
+        number: ordinal,
     })
 }
 
@@ -329,40 +218,6 @@ fn address(line: &mut TokenCursor<'_>) -> Parsed<Address> {
         return Ok(Address::Client(ClientId(client)));
     }
     Ok(Address::Server(server(line)?))
-}
-
-/// Parses `a -> b` or `a <-> b`. For the latter, the line's parser adds the opposite direction.
-pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)> {
-    let from = selector(line)?;
-    if !line.take_symbol("->") && !line.take_symbol("<->") {
-        return Err(line.expected(SyntaxElement::Direction));
-    }
-    Ok((from, selector(line)?))
-}
-
-/// Returns whether `line` names both directions of its links.
-pub(super) fn is_two_way(line: &TokenCursor<'_>) -> bool {
-    line.tokens().any(|token| *token == Token::Symbol("<->"))
-}
-
-/// Returns `action` for the opposite direction of its links, if its `line` names both.
-pub(super) fn way_back(action: &Action, line: &TokenCursor<'_>) -> Option<Action> {
-    if !is_two_way(line) {
-        return None;
-    }
-
-    let mut back = action.clone();
-    if let Action::Cut { from, to, .. }
-    | Action::Restore { from, to }
-    | Action::SetLink { from, to, .. }
-    | Action::Fault(
-        Fault::Clog { from, to } | Fault::Unclog { from, to } | Fault::Flap { from, to, .. },
-    )
-    | Action::Attack(Attack::Tap { from, to }) = &mut back
-    {
-        std::mem::swap(from, to);
-    }
-    (back != *action).then_some(back)
 }
 
 /// Parses exactly one action. It rejects `<->`, which stands for one action per direction.
@@ -378,106 +233,6 @@ pub(super) fn single_action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         arrow.skip();
     }
     Ok(action)
-}
-
-/// Parses the rest of the line as one or more link properties, such as `latency 5ms loss 2%`.
-pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
-    let mut change = LinkChange::default();
-    loop {
-        match line.require_one_of(SyntaxElement::LinkChange, &LINK_CLAUSES)? {
-            LinkProperty::Latency => change.latency = Some(delay_distribution(line)?),
-            LinkProperty::Loss => change.loss_ppm = Some(percentage(line)?),
-            LinkProperty::Duplicate => change.duplicate_ppm = Some(percentage(line)?),
-            LinkProperty::Corrupt => change.corrupt_ppm = Some(percentage(line)?),
-            LinkProperty::Jitter => change.jitter_us = Some(time(line)?.0),
-            LinkProperty::Stragglers => {
-                change.stragglers = Some((percentage(line)?, delay_distribution(line)?));
-            }
-            LinkProperty::Bandwidth => {
-                change.bandwidth = Some(positive_or_off(line, SyntaxElement::Bandwidth)?);
-            }
-            LinkProperty::Capacity => {
-                let max = positive_or_off(line, SyntaxElement::Capacity)?;
-                change.capacity = Some(u32::try_from(max).unwrap_or(u32::MAX));
-            }
-        }
-
-        if line.is_at_end() {
-            line.suggest(LINK_CLAUSES.map(|(word, _)| word));
-            return Ok(change);
-        }
-    }
-}
-
-/// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
-/// name.
-pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
-    let first = single_selector(line)?;
-    if !is_at_further_selector(line) {
-        return Ok(first);
-    }
-
-    let mut all = vec![first];
-    while is_at_further_selector(line) {
-        all.push(single_selector(line)?);
-    }
-    Ok(Selector::Several(all))
-}
-
-/// Returns whether the next word starts a selector other than a name.
-fn is_at_further_selector(line: &TokenCursor<'_>) -> bool {
-    line.peek_word().is_some_and(|word| {
-        SELECTORS.iter().any(|(name, _)| *name == word)
-            || parse_server_id(word).is_some()
-            || matches!(word, "server" | "with" | "without")
-    })
-}
-
-fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
-    if line.take_word("server") {
-        return Ok(Selector::Server(server(line)?));
-    }
-    if line.take_word("with") {
-        let index = Index(number(line, SyntaxElement::EntryIndex)?);
-        return Ok(Selector::With(index));
-    }
-    if line.take_word("without") {
-        let index = Index(number(line, SyntaxElement::EntryIndex)?);
-        return Ok(Selector::Without(index));
-    }
-
-    line.suggest(SELECTORS.iter().map(|&(word, _)| word));
-    let selector = line.require(SyntaxElement::Servers, parse_selector)?;
-    match selector {
-        Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
-        Selector::Named(_) => line.record_reference(ReferenceKind::Name),
-        _ => {}
-    }
-    Ok(selector)
-}
-
-fn parse_selector(word: &str) -> Option<Selector> {
-    if let Some((_, selector)) = SELECTORS.iter().find(|(name, _)| *name == word) {
-        return Some(selector.clone());
-    }
-    if let Some(id) = parse_server_id(word) {
-        return Some(Selector::Server(id));
-    }
-    is_name(word).then(|| Selector::Named(word.to_owned()))
-}
-
-fn parse_server_id(word: &str) -> Option<ServerId> {
-    let id = word
-        .parse()
-        .ok()
-        .filter(|id| (1..=MAX_SERVERS).contains(id))?;
-    Some(ServerId(id))
-}
-
-pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
-    let id = line.require((InputLimit::Server, MAX_SERVERS), parse_server_id)?;
-    line.record_reference(ReferenceKind::Server(id));
-    Ok(id)
 }
 
 /// Formats the event index, time and action, as in `812 at 1204511us crash 3`.

@@ -7,7 +7,9 @@ use raftworks_sim::notation::{MESSAGE_KEYWORDS, kind_keyword};
 use raftworks_sim::{Attack, Forgery, MessageFilter, MessageKind};
 
 use super::Parsed;
-use super::action::{endpoints, member_change, selector};
+use super::action::member_change;
+use super::link::endpoints;
+use super::selector::selector;
 use super::value::{key_and_value, number};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::CHANGE_VERBS;
@@ -40,7 +42,6 @@ pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
     })
 }
 
-/// Parses the argument of `forge`: a membership change or a message.
 fn forge(line: &mut TokenCursor<'_>) -> Parsed<Attack> {
     if let Some(verb) = line.take_one_of(&CHANGE_VERBS) {
         return Ok(Attack::ForgeChange(member_change(verb, line)?));

@@ -104,7 +104,6 @@ fn negatable_condition(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
     goal_condition(line)
 }
 
-/// Parses a condition of an expectation, or one of those that only a goal can have.
 fn goal_condition(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
     let keyword = if is_at_key(line) {
         None

@@ -6,8 +6,8 @@ use raftworks_sim::notation::{KEY_DISTRIBUTIONS, READ_MODES};
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::settings::MAX_KEYS;
 
-use super::action::server;
 use super::option::on_or_off;
+use super::selector::server;
 use super::value::{percentage, span, time};
 use super::{Parsed, checked};
 use crate::error::{ParseError, nearest};

@@ -8,11 +8,12 @@ use raftworks_core::{Index, Term, Time};
 use raftworks_sim::Selector;
 use raftworks_sim::notation::{DisplayMicros, MaybeQuoted, keyword_for};
 
-use super::action::{selector, server};
 use super::option::servers;
+use super::selector::{selector, server};
+use super::setting::terms;
 use super::step::counted_trigger;
 use super::value::{key_and_value, number, time};
-use super::{Parsed, checked, terms};
+use super::{Parsed, checked};
 use crate::error::{ParseError, nearest};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{CONDITIONS, COUNTS, ConditionKeyword};

@@ -6,7 +6,9 @@ use raftworks_sim::external::Stall;
 use raftworks_sim::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 
 use super::Parsed;
-use super::action::{endpoints, message, selector};
+use super::action::message;
+use super::link::endpoints;
+use super::selector::selector;
 use super::value::{delay_distribution, is_digits, number, percentage, positive_time_us};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{CLOCK_FAULTS, ClockFaultKind, DISK_FAULTS, DiskFaultKind};

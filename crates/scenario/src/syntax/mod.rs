@@ -2,20 +2,21 @@
 //!
 //! The parser uses recursive descent, and adds one line at a time to the scenario. A line yields at
 //! most one syntax error, with its position and the expected input, and parsing resumes on the next
-//! line. Repeated settings and exceeded limits are rejected at once. References that may point to a
-//! later line, such as names and server IDs, are validated at the end.
+//! line. References that may point to a later line, such as names and server IDs, are validated at
+//! the end.
 //!
 //! The printer consists of `Display` implementations, whose output parses back to an equivalent
 //! value. Those for the simulator's types, such as actions and options, are in
 //! [`raftworks_sim::notation`].
 //!
-//! This file contains the entry points, the dispatch on a line's first word, and the simple
-//! settings. The rest of the grammar is in the submodules:
+//! This file contains the entry points and the dispatch on a line's first word. The rest of the
+//! grammar is in the submodules:
 //!
-//! - `step`: schedules, triggers and captions.
-//! - `action`, `fault` and `attack`: the actions of steps, and server selectors.
+//! - `step` and `narration`: schedules and triggers, and captions and questions.
+//! - `action`, `request`, `fault` and `attack`: the actions of steps.
+//! - `selector` and `link`: the servers and links that a line refers to.
 //! - `expect` and `challenge`: expectations, and the goals and rules of a challenge.
-//! - `option`, `client` and `picture`: the settings that have a grammar of their own.
+//! - `setting`: the setup. `option`, `client` and `picture` have a grammar of their own.
 //! - `value`: literals, such as times and percentages.
 
 mod action;
@@ -24,26 +25,28 @@ mod challenge;
 mod client;
 mod expect;
 mod fault;
+mod link;
+mod narration;
 mod option;
 mod picture;
+mod request;
+mod selector;
+mod setting;
 mod step;
 mod value;
 
 use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
-use action::{action, endpoints, is_two_way, link_change, server, single_action, way_back};
-use client::client;
+use action::{action, single_action};
 use expect::expectation;
-use option::{heartbeat, members, on_or_off, option, rule, server_override};
-use raftworks_core::{ServerId, Term};
+use link::{is_two_way, way_back};
+use raftworks_sim::Action;
+use raftworks_sim::notation::DisplayMicros;
 pub(super) use raftworks_sim::notation::Quoted;
-use raftworks_sim::notation::{DisplayMicros, Percent};
-use raftworks_sim::settings::MAX_SERVERS;
-use raftworks_sim::world::InitialLink;
-use raftworks_sim::{Action, ClusterSettings, InitialLog, Setting};
+use setting::{setting, write_cluster};
 use step::step;
-use value::{delay_distribution, number, percentage, quoted_text, span, time};
+use value::time;
 
 pub use self::value::parse_time;
 use super::Scenario;
@@ -59,8 +62,6 @@ pub const MAX_TEXT_BYTES: usize = 64 * 1024;
 const MAX_STEPS: usize = 2_000;
 const MAX_EXPECTATIONS: usize = 200;
 const MAX_CLIENTS: usize = 32;
-const MAX_LOG_ENTRIES: usize = 1_000;
-const MAX_LOG_TERM: u64 = u32::MAX as u64;
 const MAX_ERRORS: usize = 100;
 
 type Parsed<T> = Result<T, ParseError>;
@@ -118,7 +119,6 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     (scenario, errors)
 }
 
-/// Adds the statement on line `number` to `scenario`, and returns the references in it.
 fn add_line(
     scenario: &mut Scenario,
     seen_settings: &mut Vec<&'static str>,
@@ -280,9 +280,9 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
             line.skip();
             challenge::challenge_line(word, &mut scenario.challenge, line)?;
         }
-        setting => {
+        _ => {
             line.skip();
-            self::setting(setting, scenario, line)?;
+            setting(word, scenario, line)?;
         }
     }
     Ok(())
@@ -321,67 +321,6 @@ fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'
     Err(line.expected((limit, max as u64)))
 }
 
-fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let cluster = &mut scenario.cluster;
-    match word {
-        "title" => scenario.title = quoted_text(line)?,
-        "about" => scenario.description = quoted_text(line)?,
-        "show" => scenario.details |= picture::details(line)?,
-        "hide" => scenario.details -= picture::details(line)?,
-        "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
-        "until" => scenario.until = time(line)?,
-        "servers" => {
-            let expected = (InputLimit::Servers, MAX_SERVERS);
-            let is_valid = |n: &u64| (1..=MAX_SERVERS).contains(n);
-            cluster.servers = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
-        }
-        "election-timeout" => {
-            cluster.election_timeout = span(line)?;
-            line.record_reference(ReferenceKind::ElectionTimeout(None));
-        }
-        "heartbeat" => {
-            cluster.heartbeat_us = heartbeat(line)?;
-            line.record_reference(ReferenceKind::Heartbeat(None));
-        }
-        "latency" => cluster.link.latency = delay_distribution(line)?,
-        "loss" => cluster.link.loss_ppm = percentage(line)?,
-        "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
-        "reorder" => cluster.reorder = on_or_off(line)?,
-        "disk" => cluster.disk = delay_distribution(line)?,
-        "application" => {
-            let names = raftworks_sim::settings::APPLICATIONS.map(|name| (name, name));
-            cluster.application = Some(line.require_one_of(SyntaxElement::Application, &names)?);
-        }
-        "client" => {
-            let count = cluster.clients.len();
-            check_limit(InputLimit::Clients, count, MAX_CLIENTS, line)?;
-            cluster.clients.push(client(line)?);
-        }
-        "log" => initial_log(cluster, line)?,
-        "members" => cluster.members = Some(members(line)?),
-        "option" => {
-            let setting = option(line)?;
-            cluster.set(setting);
-        }
-        "server" => {
-            let server = server(line)?;
-            if line.take_word("label") {
-                scenario.server_labels.push((server, picture::label(line)?));
-            } else {
-                cluster.set(server_override(server, line)?);
-            }
-        }
-        "rule" => {
-            let rule = rule(line)?;
-            line.require_word("off")?;
-            cluster.options.rules.set_enabled(rule, false);
-        }
-        "link" => initial_link(&mut scenario.links, line)?,
-        _ => unreachable!("every word in `STATEMENTS` has an arm here or in `statement`"),
-    }
-    Ok(())
-}
-
 /// Runs `parse`. If it rejects the value by returning `None`, reports `expected` at the value's
 /// start.
 fn checked<'a, T>(
@@ -391,63 +330,6 @@ fn checked<'a, T>(
 ) -> Parsed<T> {
     let start = line.clone();
     parse(line)?.ok_or_else(|| start.expected(expected))
-}
-
-/// Parses the log with which a server starts, such as `2: 1 1 3 term 4`.
-fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let seen: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
-    let server = checked(line, SyntaxElement::ServerWithoutLog, |line| {
-        Ok(Some(server(line)?).filter(|id| !seen.contains(id)))
-    })?;
-    line.require_symbol(":")?;
-    let terms = terms(line)?;
-    let term = if line.take_word("term") {
-        Some(Term(number(line, SyntaxElement::TermNumber)?))
-    } else {
-        None
-    };
-
-    cluster.logs.push(InitialLog {
-        server,
-        terms,
-        term,
-    });
-    Ok(())
-}
-
-/// Parses the settings with which a link starts, such as `1 -> 3 loss 5%`.
-fn initial_link(links: &mut Vec<InitialLink>, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let (from, to) = endpoints(line)?;
-    let change = link_change(line)?;
-
-    if is_two_way(line) {
-        links.push(InitialLink {
-            from: to.clone(),
-            to: from.clone(),
-            change,
-        });
-    }
-    links.push(InitialLink { from, to, change });
-    Ok(())
-}
-
-/// Parses the terms of a log: a non-decreasing sequence of positive integers.
-fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
-    let mut terms: Vec<Term> = Vec::new();
-    while let Some(word) = line.peek_word()
-        && !matches!(word, "term" | "by" | "at" | "from" | "and")
-    {
-        check_limit(InputLimit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
-
-        let min_term = terms.last().map_or(1, |term| term.0);
-        let term = line.require((InputLimit::Term, min_term), |word| {
-            word.parse()
-                .ok()
-                .filter(|term: &u64| (min_term..=MAX_LOG_TERM).contains(term))
-        })?;
-        terms.push(Term(term));
-    }
-    Ok(terms)
 }
 
 impl Display for Scenario {
@@ -472,45 +354,4 @@ impl Display for Scenario {
         }
         Ok(())
     }
-}
-
-fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
-    writeln!(f, "servers {}", cluster.servers)?;
-    writeln!(f, "election-timeout {}", cluster.election_timeout)?;
-    writeln!(f, "heartbeat {}", DisplayMicros(cluster.heartbeat_us))?;
-
-    writeln!(f, "latency {}", cluster.link.latency)?;
-    writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
-    writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
-    if cluster.reorder {
-        writeln!(f, "reorder on")?;
-    }
-    writeln!(f, "disk {}", cluster.disk)?;
-
-    if let Some(members) = &cluster.members {
-        writeln!(f, "members {members}")?;
-    }
-    for setting in cluster.changed_options() {
-        match setting {
-            Setting::Rule(..) | Setting::Override(..) => writeln!(f, "{setting}")?,
-            _ => writeln!(f, "option {setting}")?,
-        }
-    }
-
-    if let Some(name) = cluster.application {
-        writeln!(f, "application {name}")?;
-    }
-    for client in &cluster.clients {
-        writeln!(f, "client {client}")?;
-    }
-
-    for log in &cluster.logs {
-        write!(f, "log {}:", log.server)?;
-        log.terms.iter().try_for_each(|term| write!(f, " {term}"))?;
-        match log.term {
-            Some(term) => writeln!(f, " term {term}")?,
-            None => writeln!(f)?,
-        }
-    }
-    Ok(())
 }

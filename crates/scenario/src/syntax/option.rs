@@ -7,7 +7,7 @@ use raftworks_sim::notation::LIMIT_KEYWORDS;
 use raftworks_sim::settings::MAX_SERVERS;
 use raftworks_sim::{MemberSettings, PROTECTIONS, ResourceLimit, Rule, ServerOverride, Setting};
 
-use super::action::server;
+use super::selector::server;
 use super::value::{number, percentage, positive_time_us, span, time};
 use super::{Parsed, checked};
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
@@ -168,7 +168,6 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     })
 }
 
-/// Parses a number of entries, or `off` as `None`.
 fn snapshot_interval(line: &mut TokenCursor<'_>) -> Parsed<Option<u64>> {
     if line.take_word("off") {
         return Ok(None);
@@ -180,7 +179,6 @@ pub(super) fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
     line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])
 }
 
-/// Parses a number from 1 to `max`.
 fn count(line: &mut TokenCursor<'_>, limit: InputLimit, max: u64) -> Parsed<u64> {
     let is_valid = |n: &u64| (1..=max).contains(n);
     line.require((limit, max), |word| word.parse().ok().filter(is_valid))

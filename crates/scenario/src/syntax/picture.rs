@@ -49,7 +49,6 @@ pub(super) fn write_details(
     f.write_str(after)
 }
 
-/// Writes the labels, and the details in which `scenario` differs from the default.
 pub(super) fn write_picture(f: &mut Formatter<'_>, scenario: &Scenario) -> fmt::Result {
     for (server, label) in &scenario.server_labels {
         writeln!(f, "server {server} label {}", Quoted(label))?;

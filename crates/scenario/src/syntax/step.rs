@@ -8,21 +8,16 @@ use raftworks_sim::ClientId;
 use raftworks_sim::notation::{DisplayMicros, Quoted, VERBS, keyword_for};
 
 use super::Parsed;
-use super::action::{action, selector};
-use super::picture::{details, write_details};
+use super::action::action;
+use super::narration::{caption, question, write_topic};
+use super::picture::write_details;
+use super::selector::selector;
 use super::value::{is_name, number, positive_time_us, quoted_text, time};
 use crate::expected_input::SyntaxElement;
-use crate::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS};
+use crate::keywords::{DIRECTIVES, REPLIES, TRIGGERS};
 use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
-use crate::{
-    Bet, CaptionTopic, Details, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger,
-    TriggerKind,
-};
-
-const MIN_CHOICES: usize = 2;
-const MAX_CHOICES: usize = 5;
-const MAX_OUTLINES: usize = 2;
+use crate::{Directive, ScenarioStep, Schedule, Trigger, TriggerKind};
 
 pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     let then = line.take_word("then");
@@ -150,106 +145,6 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     }
 }
 
-/// Parses the text and the optional clauses that follow `say`.
-fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
-    let text = Arc::from(quoted_text(line)?);
-    let about = about(line)?;
-    let reveals = if line.take_word("show") {
-        details(line)?
-    } else {
-        Details::empty()
-    };
-
-    let mut outlines = Vec::new();
-    while outlines.len() < MAX_OUTLINES && line.take_word("outline") {
-        outlines.push(selector(line)?);
-    }
-
-    let bet = if line.take_word("bet") {
-        Some(Arc::new(bet(line)?))
-    } else {
-        None
-    };
-    Ok(Directive::Say {
-        text,
-        about,
-        reveals,
-        outlines,
-        bet,
-    })
-}
-
-fn bet(line: &mut TokenCursor<'_>) -> Parsed<Bet> {
-    let winners = selector(line)?;
-    let among = if line.take_word("among") {
-        Some(selector(line)?)
-    } else {
-        None
-    };
-    let explanation = if line.take_word("because") {
-        Some(quoted_text(line)?)
-    } else {
-        None
-    };
-
-    Ok(Bet {
-        winners,
-        among,
-        explanation,
-    })
-}
-
-/// Parses an optional `about <topic>` clause.
-fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
-    if !line.take_word("about") {
-        return Ok(None);
-    }
-    line.require_one_of(SyntaxElement::Topic, &TOPICS).map(Some)
-}
-
-/// Parses a question, its choices and the explanation of the correct one.
-fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
-    let text = Arc::from(quoted_text(line)?);
-    let topic = about(line)?;
-
-    let mut choices = Vec::new();
-    let mut correct = None;
-    while choices.len() < MAX_CHOICES {
-        let has_enough = choices.len() >= MIN_CHOICES;
-        if has_enough && line.peek_word() == Some("because") {
-            break;
-        }
-
-        // Only one choice may be right, so `right` is no longer accepted once it has appeared. An
-        // error mentions `because` only where the question could end.
-        let is_correct = match correct {
-            None => line.require_one_of(
-                SyntaxElement::RightOrWrong,
-                &[("right", true), ("wrong", false)],
-            )?,
-            Some(_) if has_enough => {
-                line.suggest(["because"]);
-                line.require_one_of(SyntaxElement::Explanation, &[("wrong", false)])?
-            }
-            Some(_) => line.require_one_of(SyntaxElement::WrongChoice, &[("wrong", false)])?,
-        };
-        if is_correct {
-            correct = Some(choices.len());
-        }
-        choices.push(quoted_text(line)?);
-    }
-
-    let correct = correct.ok_or_else(|| line.expected(SyntaxElement::RightChoice))?;
-    line.require_word("because")?;
-    Ok(QuizQuestion {
-        text,
-        topic,
-        choices,
-        correct_index: correct,
-        explanation: quoted_text(line)?,
-    })
-}
-
 impl Display for Trigger {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         // The keyword table lists each kind without its argument.
@@ -301,66 +196,31 @@ impl Display for ScenarioStep {
             write!(f, "after {} ", DisplayMicros(self.delay_us))?;
         }
 
-        match &self.directive {
-            Directive::Act(action) => action.fmt(f),
-            Directive::Invite(action) => write!(f, "invite {action}"),
-            Directive::Say {
-                text,
-                about,
-                reveals,
-                outlines,
-                bet,
-            } => {
-                write!(f, "say {}", Quoted(text))?;
-                write_topic(f, *about)?;
-                write_details(f, " show", *reveals, "")?;
-                for group in outlines {
-                    write!(f, " outline {group}")?;
-                }
-                bet.iter().try_for_each(|bet| write!(f, " {bet}"))
+        write_directive(f, &self.directive)
+    }
+}
+
+fn write_directive(f: &mut Formatter<'_>, directive: &Directive) -> fmt::Result {
+    match directive {
+        Directive::Act(action) => action.fmt(f),
+        Directive::Invite(action) => write!(f, "invite {action}"),
+        Directive::Say {
+            text,
+            about,
+            reveals,
+            outlines,
+            bet,
+        } => {
+            write!(f, "say {}", Quoted(text))?;
+            write_topic(f, *about)?;
+            write_details(f, " show", *reveals, "")?;
+            for group in outlines {
+                write!(f, " outline {group}")?;
             }
-            Directive::Ask(question) => question.fmt(f),
-            Directive::Takeaway(text) => write!(f, "takeaway {}", Quoted(text)),
-            Directive::Name { target, name } => write!(f, "name {target} as {name}"),
+            bet.iter().try_for_each(|bet| write!(f, " {bet}"))
         }
-    }
-}
-
-fn write_topic(f: &mut Formatter<'_>, topic: Option<CaptionTopic>) -> fmt::Result {
-    match topic {
-        Some(topic) => write!(f, " about {}", keyword_for(&TOPICS, &topic)),
-        None => Ok(()),
-    }
-}
-
-/// Formats the bet as `bet … among … because "…"`.
-impl Display for Bet {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "bet {}", self.winners)?;
-        if let Some(among) = &self.among {
-            write!(f, " among {among}")?;
-        }
-        match &self.explanation {
-            Some(explanation) => write!(f, " because {}", Quoted(explanation)),
-            None => Ok(()),
-        }
-    }
-}
-
-/// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
-impl Display for QuizQuestion {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "ask {}", Quoted(&self.text))?;
-        write_topic(f, self.topic)?;
-
-        for (index, choice) in self.choices.iter().enumerate() {
-            let word = if index == self.correct_index {
-                "right"
-            } else {
-                "wrong"
-            };
-            write!(f, " {word} {}", Quoted(choice))?;
-        }
-        write!(f, " because {}", Quoted(&self.explanation))
+        Directive::Ask(question) => question.fmt(f),
+        Directive::Takeaway(text) => write!(f, "takeaway {}", Quoted(text)),
+        Directive::Name { target, name } => write!(f, "name {target} as {name}"),
     }
 }

@@ -105,7 +105,6 @@ pub(super) fn delay_distribution(line: &mut TokenCursor<'_>) -> Parsed<DelayDist
     span(line)
 }
 
-/// Converts the ends of a range to microseconds. Returns `None` if they are malformed or reversed.
 fn bounds_us(low: &str, high: &str) -> Option<(u64, u64)> {
     let min_us = time_us(low)?;
     let max_us = time_us(high)?;

@@ -1,4 +1,5 @@
-//! Challenges: scenarios that prepare a cluster, and then ask the user to reach a goal in few moves.
+//! Challenges: scenarios that prepare a cluster, and then ask the user to reach a goal in few
+//! moves.
 
 use raftworks_core::Position;
 use raftworks_sim::{Action, Selector};
@@ -77,7 +78,8 @@ pub enum GoalCondition {
     NoLeaderFor(u64),
     /// A leader has appended a client's command since the challenge began.
     WriteAppended,
-    /// A command that a leader has appended since the challenge began is now in no log or snapshot.
+    /// A command that a leader has appended since the challenge began is now in no log, and no
+    /// server has compacted its index.
     WriteRemoved,
     /// At least this many logs contain the entry, including those of crashed servers.
     Stored(Position, u32),
@@ -113,8 +115,8 @@ pub enum MoveKind {
 }
 
 impl MoveKind {
-    /// Returns the kind of `action`. An action on several servers at once has none, because it would
-    /// be several moves.
+    /// Returns the kind of `action`. An action on several servers at once has none, because it
+    /// would be several moves.
     fn of(action: &Action) -> Option<MoveKind> {
         use Selector::{All, Server};
         Some(match action {

@@ -3,11 +3,12 @@
 //! during the run.
 
 mod challenge;
+mod expectation;
 
 use std::sync::Arc;
 
 use raftworks_check::{Property, Violation};
-use raftworks_core::{Index, ServerId, Term, Time};
+use raftworks_core::{Index, ServerId, Time};
 use raftworks_sim::external::External;
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{Action, ClientId, ClusterSettings, ReplyKind, Selector};
@@ -15,6 +16,7 @@ use raftworks_sim::{Action, ClientId, ClusterSettings, ReplyKind, Selector};
 pub use self::challenge::{
     Challenge, Goal, GoalCondition, MoveKind, Setback, SetbackKind, SolutionStep,
 };
+pub use self::expectation::{Condition, CountBound, Expectation, ServerScope, TimeConstraint};
 use crate::Details;
 
 /// A parsed scenario: cluster settings, steps and expectations.
@@ -47,6 +49,68 @@ pub struct Scenario {
     pub implementation: Option<External>,
 }
 
+impl Scenario {
+    /// Returns whether the scenario asks the user to meet a goal.
+    pub fn is_challenge(&self) -> bool {
+        !self.challenge.goals.is_empty()
+    }
+
+    /// Returns whether an expectation requires or permits a violation of `property`.
+    ///
+    /// Expecting any one violation also permits violations of the supporting invariants, which tend
+    /// to fail before the paper's guarantees do.
+    pub fn expects_violation(&self, property: Property) -> bool {
+        self.expectations
+            .iter()
+            .any(|expectation| match &expectation.condition {
+                Condition::Violated {
+                    property: expected,
+                    also,
+                } => *expected == property || also.contains(&property) || !property.is_theorem(),
+                Condition::ViolatedAny => true,
+                _ => false,
+            })
+    }
+
+    /// Returns the violations that the scenario does not expect. These fail the run.
+    pub fn unexpected_violations<'a>(
+        &self,
+        violations: &'a [Violation],
+    ) -> impl Iterator<Item = &'a Violation> {
+        violations
+            .iter()
+            .filter(move |violation| !self.expects_violation(violation.property))
+    }
+
+    /// Returns all user-facing strings: the title, the description and the text of each step.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
+        [self.title.as_str(), self.description.as_str()]
+            .into_iter()
+            .chain(steps)
+    }
+}
+
+impl Default for Scenario {
+    /// Returns a fault-free scenario that runs five servers for ten seconds.
+    fn default() -> Self {
+        Scenario {
+            title: String::new(),
+            description: String::new(),
+            details: Details::default(),
+            server_labels: Vec::new(),
+            challenge: Challenge::default(),
+            seed: 1,
+            until: Time(10_000_000),
+            cluster: ClusterSettings::default(),
+            links: Vec::new(),
+            steps: Vec::new(),
+            expectations: Vec::new(),
+            implementation: None,
+        }
+    }
+}
+
 /// A scheduled line of a scenario, such as `at 1s crash leader`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ScenarioStep {
@@ -60,6 +124,19 @@ pub struct ScenarioStep {
     pub delay_us: u64,
     /// The directive to execute.
     pub directive: Directive,
+}
+
+impl ScenarioStep {
+    /// Creates a generated step that performs `action` at `time`.
+    pub fn at(time: Time, action: Action) -> ScenarioStep {
+        ScenarioStep {
+            line: 0,
+            then: false,
+            when: Schedule::At(time),
+            delay_us: 0,
+            directive: Directive::Act(action),
+        }
+    }
 }
 
 /// The time or trigger that fires a step.
@@ -111,6 +188,35 @@ pub enum Directive {
         /// The name to bind.
         name: String,
     },
+}
+
+impl Directive {
+    /// Returns the action that this directive performs or prompts the user to perform.
+    pub fn action(&self) -> Option<&Action> {
+        match self {
+            Directive::Act(action) | Directive::Invite(action) => Some(action),
+            _ => None,
+        }
+    }
+
+    /// Returns the directive's user-facing strings, in source order.
+    pub fn texts(&self) -> Vec<&str> {
+        match self {
+            Directive::Say { text, bet, .. } => {
+                let explanation = bet.as_ref().and_then(|bet| bet.explanation.as_deref());
+                [&**text].into_iter().chain(explanation).collect()
+            }
+            Directive::Takeaway(text) => vec![text],
+            Directive::Ask(question) => {
+                let choices = question.choices.iter().map(String::as_str);
+                let mut texts = vec![&*question.text];
+                texts.extend(choices);
+                texts.push(&question.explanation);
+                texts
+            }
+            Directive::Act(_) | Directive::Invite(_) | Directive::Name { .. } => Vec::new(),
+        }
+    }
 }
 
 /// A prediction that the user makes by picking a server.
@@ -231,251 +337,6 @@ pub enum TriggerKind {
     WriteRefused,
     /// A leader detects that a follower lost entries that it had acknowledged.
     Regressed,
-}
-
-/// An assertion about a run, such as `expect leader by 1s`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Expectation {
-    /// Source line number, starting at 1, or 0 for a generated expectation.
-    pub line: u32,
-    /// The condition to check.
-    pub condition: Condition,
-    /// The time or interval at which the condition is checked.
-    pub timing: TimeConstraint,
-}
-
-/// The time constraint of an expectation.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TimeConstraint {
-    /// The condition must hold at some point up to this time.
-    By(Time),
-    /// The condition must hold at this time.
-    At(Time),
-    /// The condition must hold throughout an interval.
-    Always {
-        /// Start of the interval, inclusive.
-        from: Time,
-        /// End of the interval, inclusive.
-        to: Time,
-    },
-    /// The condition must not hold at any point in an interval.
-    Never {
-        /// Start of the interval, inclusive.
-        from: Time,
-        /// End of the interval, inclusive.
-        to: Time,
-    },
-    /// Events are counted over an interval. Used with [`Condition::EventCount`].
-    During {
-        /// Start of the interval, inclusive.
-        from: Time,
-        /// End of the interval, inclusive.
-        to: Time,
-    },
-}
-
-impl TimeConstraint {
-    /// Returns the deadline, or the end of the interval.
-    pub fn end(self) -> Time {
-        let (TimeConstraint::By(end)
-        | TimeConstraint::At(end)
-        | TimeConstraint::Always { to: end, .. }
-        | TimeConstraint::Never { to: end, .. }
-        | TimeConstraint::During { to: end, .. }) = self;
-        end
-    }
-}
-
-/// The comparison between an actual and an expected event count.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CountBound {
-    /// The counts must be equal.
-    Exactly,
-    /// The expected count is a minimum.
-    AtLeast,
-    /// The expected count is a maximum.
-    AtMost,
-}
-
-/// A predicate on the cluster's state or history.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Condition {
-    /// One of the selected servers is a running leader.
-    Leader(Selector),
-    /// The commit index is at least `index` on the given servers.
-    Committed {
-        /// The minimum commit index.
-        index: Index,
-        /// The servers to check.
-        at: ServerScope,
-    },
-    /// `key` has `value` in the state machines of the given servers.
-    Value {
-        /// The key to look up.
-        key: String,
-        /// The expected value.
-        value: String,
-        /// The servers to check.
-        at: ServerScope,
-    },
-    /// A server's log consists of entries with exactly these terms.
-    Log {
-        /// The server to check.
-        server: ServerId,
-        /// The term of each entry, starting at index 1.
-        terms: Vec<Term>,
-    },
-    /// All running members have the same log and have applied all of it.
-    Converged,
-    /// Some server's term is at least this.
-    Term(Term),
-    /// The leader's configuration is committed, not joint, and has exactly these voters.
-    Voters(Vec<ServerId>),
-    /// The leader's configuration is joint.
-    Joint,
-    /// The user's last completed request was a read of `key` that returned `value`.
-    Response {
-        /// The key that was read.
-        key: String,
-        /// The expected value.
-        value: String,
-    },
-    /// A property has been violated. An expected violation does not fail the run, and neither do
-    /// its listed consequences.
-    Violated {
-        /// The property that must be violated.
-        property: Property,
-        /// Other properties that may be violated as a consequence.
-        also: Vec<Property>,
-    },
-    /// Any property has been violated.
-    ViolatedAny,
-    /// An event occurs a given number of times. Always paired with [`TimeConstraint::During`].
-    EventCount {
-        /// The comparison with `times`.
-        bound: CountBound,
-        /// The expected number of occurrences.
-        times: u32,
-        /// The events to count.
-        trigger: Trigger,
-    },
-}
-
-/// The servers on which a condition must hold. A server that is down satisfies no condition.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ServerScope {
-    /// At least one of the selected servers.
-    Any(Selector),
-    /// All of the selected servers, of which there must be at least one.
-    Every(Selector),
-    /// Exactly this many of the selected servers.
-    Exactly(u32, Selector),
-    /// A majority of all servers.
-    Majority,
-}
-
-impl ScenarioStep {
-    /// Creates a generated step that performs `action` at `time`.
-    pub fn at(time: Time, action: Action) -> ScenarioStep {
-        ScenarioStep {
-            line: 0,
-            then: false,
-            when: Schedule::At(time),
-            delay_us: 0,
-            directive: Directive::Act(action),
-        }
-    }
-}
-
-impl Directive {
-    /// Returns the action that this directive performs or prompts the user to perform.
-    pub fn action(&self) -> Option<&Action> {
-        match self {
-            Directive::Act(action) | Directive::Invite(action) => Some(action),
-            _ => None,
-        }
-    }
-
-    /// Returns the directive's user-facing strings, in source order.
-    pub fn texts(&self) -> Vec<&str> {
-        match self {
-            Directive::Say { text, bet, .. } => {
-                let explanation = bet.as_ref().and_then(|bet| bet.explanation.as_deref());
-                [&**text].into_iter().chain(explanation).collect()
-            }
-            Directive::Takeaway(text) => vec![text],
-            Directive::Ask(question) => {
-                let choices = question.choices.iter().map(String::as_str);
-                let mut texts = vec![&*question.text];
-                texts.extend(choices);
-                texts.push(&question.explanation);
-                texts
-            }
-            Directive::Act(_) | Directive::Invite(_) | Directive::Name { .. } => Vec::new(),
-        }
-    }
-}
-
-impl Scenario {
-    /// Returns whether the scenario asks the user to meet a goal.
-    pub fn is_challenge(&self) -> bool {
-        !self.challenge.goals.is_empty()
-    }
-
-    /// Returns whether an expectation requires or permits a violation of `property`.
-    ///
-    /// Expecting any one violation also permits violations of the supporting invariants, which tend
-    /// to fail before the paper's guarantees do.
-    pub fn expects_violation(&self, property: Property) -> bool {
-        self.expectations
-            .iter()
-            .any(|expectation| match &expectation.condition {
-                Condition::Violated {
-                    property: expected,
-                    also,
-                } => *expected == property || also.contains(&property) || !property.is_theorem(),
-                Condition::ViolatedAny => true,
-                _ => false,
-            })
-    }
-
-    /// Returns the violations that the scenario does not expect. These fail the run.
-    pub fn unexpected_violations<'a>(
-        &self,
-        violations: &'a [Violation],
-    ) -> impl Iterator<Item = &'a Violation> {
-        violations
-            .iter()
-            .filter(move |violation| !self.expects_violation(violation.property))
-    }
-
-    /// Returns all user-facing strings: the title, the description and the text of each step.
-    pub fn texts(&self) -> impl Iterator<Item = &str> {
-        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
-        [self.title.as_str(), self.description.as_str()]
-            .into_iter()
-            .chain(steps)
-    }
-}
-
-impl Default for Scenario {
-    /// Returns a fault-free scenario that runs five servers for ten seconds.
-    fn default() -> Self {
-        Scenario {
-            title: String::new(),
-            description: String::new(),
-            details: Details::default(),
-            server_labels: Vec::new(),
-            challenge: Challenge::default(),
-            seed: 1,
-            until: Time(10_000_000),
-            cluster: ClusterSettings::default(),
-            links: Vec::new(),
-            steps: Vec::new(),
-            expectations: Vec::new(),
-            implementation: None,
-        }
-    }
 }
 
 /// A user action and its position in a run.

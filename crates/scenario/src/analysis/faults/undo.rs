@@ -53,7 +53,7 @@ fn undo_server_fault(
             Action::Fault(Fault::Clock { target, fault })
         }
         ServerFault::Regressed => Action::Readmit(target),
-        // The server never learns of its removal, so the operator has to stop it.
+        // The server has not learned of its removal, so the operator has to stop it.
         ServerFault::Removed => Action::Crash(target),
         ServerFault::LogFull => return None,
     })

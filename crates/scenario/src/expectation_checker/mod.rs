@@ -21,21 +21,18 @@
 //! assert!(checker.finish(&world)[0].holds);
 //! ```
 
+mod actual_state;
+
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use raftworks_check::Violation;
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::notation::NOTHING;
-use raftworks_sim::{Client, Host, ResponseBody};
 
-use super::expectation_failure::{
-    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
-};
-use super::scheduler::count_matches;
+use super::expectation_failure::ExpectationFailure;
+use super::trigger::count_matches;
 use super::{Condition, CountBound, Expectation, Scenario, TimeConstraint};
 use crate::ScenarioWorld;
-use crate::scenario_world::conditions::{evaluate, leader_host, log_terms};
+use crate::scenario_world::conditions::evaluate;
 
 /// The result of one expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -100,14 +97,14 @@ impl ExpectationChecker {
             return;
         }
 
-        let from = world.now();
-        let until = world.next_time();
+        let now = world.now();
+        let next_event = world.next_time();
         let scenario = Arc::clone(&self.scenario);
         let states = self.decisions.iter_mut().zip(&mut self.counts);
         for (expectation, (decision, count)) in scenario.expectations.iter().zip(states) {
             if decision.is_none() {
                 *count += count_in_latest_event(expectation, world);
-                *decision = decide(expectation, world, *count, from, until);
+                *decision = decide(expectation, world, *count, now, next_event);
                 if decision.is_some() {
                     self.undecided -= 1;
                 }
@@ -137,50 +134,52 @@ impl ExpectationChecker {
     }
 }
 
-/// Tries to decide an expectation from the state that lasts from `from` to `until`.
+/// Tries to decide an expectation from the state that lasts from `now` to `next_event`.
 fn decide(
     expectation: &Expectation,
     world: &ScenarioWorld,
     count: u32,
-    from: Time,
-    until: Option<Time>,
+    now: Time,
+    next_event: Option<Time>,
 ) -> Option<Decision> {
     let condition = &expectation.condition;
     let is_true = || evaluate(condition, world);
-    let decided = |at: Time, holds: bool| {
-        let mut failure = None;
-        if !holds {
-            let actual = actual_state(condition, world, count);
-            failure = Some(ExpectationFailure::At(at, actual));
-        }
+    let pass = |at: Time| Some(Decision { at, failure: None });
+    let fail = |at: Time| {
+        let actual = actual_state::capture(condition, world, count);
+        let failure = Some(ExpectationFailure::At(at, actual));
         Some(Decision { at, failure })
     };
 
     // The cluster stays as it is until the next event, so its state may cover a later time.
-    let has_reached = |time: Time| from >= time || until.is_none_or(|until| until > time);
+    let has_reached = |time: Time| now >= time || next_event.is_none_or(|next| next > time);
 
     match expectation.timing {
-        TimeConstraint::By(deadline) if from > deadline => decided(deadline, false),
-        TimeConstraint::By(_) if is_true() => decided(from, true),
-        TimeConstraint::At(time) if has_reached(time) => decided(time.max(from), is_true()),
+        TimeConstraint::By(deadline) if now > deadline => fail(deadline),
+        TimeConstraint::By(_) if is_true() => pass(now),
+        TimeConstraint::At(time) if has_reached(time) => {
+            let at = time.max(now);
+            if is_true() { pass(at) } else { fail(at) }
+        }
         TimeConstraint::By(_) | TimeConstraint::At(_) => None,
-        TimeConstraint::Always { from: start, to } | TimeConstraint::Never { from: start, to } => {
+        TimeConstraint::Always { from, to } | TimeConstraint::Never { from, to } => {
             // A counterexample would have decided the expectation before the window closed.
-            if from > to {
-                return decided(to, true);
+            if now > to {
+                return pass(to);
             }
 
             let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
-            if has_reached(start) && is_true() != wanted {
-                return decided(from.max(start), false);
+            if has_reached(from) && is_true() != wanted {
+                return fail(now.max(from));
             }
             None
         }
         TimeConstraint::During { to, .. } => match compare_count(condition, count) {
             // Counts only grow, so one that is too high fails before the window closes.
-            Ordering::Greater => decided(from, false),
-            order if from > to => decided(to, order.is_eq()),
-            _ => None,
+            Ordering::Greater => fail(now),
+            Ordering::Equal if now > to => pass(to),
+            Ordering::Less if now > to => fail(to),
+            Ordering::Equal | Ordering::Less => None,
         },
     }
 }
@@ -254,92 +253,6 @@ fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -
     if holds {
         return decided(None);
     }
-    let actual = actual_state(condition, world, count);
+    let actual = actual_state::capture(condition, world, count);
     decided(Some(ExpectationFailure::AtEnd(actual)))
-}
-
-/// Captures the part of the cluster state that is relevant to a failed `condition`.
-fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
-    let per_server = |state_of: &dyn Fn(&Host) -> ActualServerState| {
-        ActualState::Servers(server_states(world, state_of))
-    };
-
-    match condition {
-        Condition::Leader(_) => ActualState::Leader(world.leader()),
-        Condition::Committed { .. } => {
-            per_server(&|host| ActualServerState::Committed(host.node().commit_index()))
-        }
-        Condition::Value { key, .. } => per_server(&|host| {
-            let value = host.store().get(key).unwrap_or(NOTHING);
-            ActualServerState::Value(format!("{key}={value}"))
-        }),
-        Condition::Log { server, .. } => {
-            let terms = |host: &Host| ActualServerState::Terms(log_terms(host).collect());
-            let host = world.host(*server).filter(|host| host.is_up());
-            ActualState::Servers(vec![(*server, host.map(terms))])
-        }
-        Condition::Converged => per_server(&|host| {
-            let node = host.node();
-            ActualServerState::Log(node.log().last(), node.last_applied())
-        }),
-        Condition::Term(_) => per_server(&|host| ActualServerState::Term(host.node().term())),
-        Condition::Voters(_) | Condition::Joint if leader_host(world).is_none() => {
-            ActualState::Leaderless(server_states(world, &voters_of))
-        }
-        Condition::Voters(_) | Condition::Joint => per_server(&voters_of),
-        Condition::Response { .. } => last_response(world),
-        Condition::Violated { .. } | Condition::ViolatedAny => {
-            ActualState::Violations(first_of_each(world.violations()))
-        }
-        Condition::EventCount { .. } => ActualState::EventCount(count),
-    }
-}
-
-fn server_states(
-    world: &ScenarioWorld,
-    state_of: &dyn Fn(&Host) -> ActualServerState,
-) -> Vec<(ServerId, Option<ActualServerState>)> {
-    world
-        .hosts()
-        .iter()
-        .map(|host| (host.id(), host.is_up().then(|| state_of(host))))
-        .collect()
-}
-
-fn last_response(world: &ScenarioWorld) -> ActualState {
-    match world.clients().first().and_then(Client::last_completed) {
-        None => ActualState::Read(None),
-        Some((invocation, ResponseBody::Value { value, .. })) => {
-            let value = value.as_deref().unwrap_or(NOTHING);
-            ActualState::Read(Some(format!("{invocation} {value}")))
-        }
-        Some((invocation, _)) => ActualState::Write(invocation.to_string()),
-    }
-}
-
-fn voters_of(host: &Host) -> ActualServerState {
-    let node = host.node();
-    let configuration = node.configuration();
-    let status = if configuration.is_joint() {
-        ConfigurationStatus::Joint
-    } else if node.configuration_index() <= node.commit_index() {
-        ConfigurationStatus::Committed
-    } else {
-        ConfigurationStatus::Uncommitted
-    };
-    ActualServerState::Voters(configuration.voters().to_vec(), status)
-}
-
-/// Returns the first violation of each property, in order of occurrence.
-fn first_of_each(violations: &[Violation]) -> Vec<Violation> {
-    let mut firsts: Vec<Violation> = Vec::new();
-    for violation in violations {
-        if firsts
-            .iter()
-            .all(|first| first.property != violation.property)
-        {
-            firsts.push(violation.clone());
-        }
-    }
-    firsts
 }
