@@ -120,7 +120,8 @@ fn parse(source: &str) -> Result<Vec<Message<String>>, String> {
         match entry {
             Entry::Message(message) => messages.push(message),
             Entry::Term(term) => return Err(format!("-{}: terms are not supported", term.id.name)),
-            // The other entries are comments. `Junk` implies a syntax error, which was returned above.
+            // The other entries are comments. `Junk` implies a syntax error, which was returned
+            // above.
             _ => {}
         }
     }

@@ -11,8 +11,8 @@
 //! - [`crdt`]: Raft compared with CRDTs.
 //! - [`security`]: attacks and the protections against them.
 //!
-//! [`experiment`] has the machinery that `failover` and `performance` share. [`form`] is the page of
-//! the first three labs, and [`gallery`] lists all of them for the playground.
+//! [`experiment`] has the machinery that `failover` and `performance` share. [`form`] is the page
+//! of the first three labs, and [`gallery`] lists all of them for the playground.
 
 #![cfg_attr(
     not(test),

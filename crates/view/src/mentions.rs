@@ -1,4 +1,5 @@
-//! Finds the log indexes and the servers that a caption names, so that the views can highlight them.
+//! Finds the log indexes and the servers that a caption names, so that the views can highlight
+//! them.
 
 use raftworks_scenario::significant::WriteFate;
 use raftworks_scenario::{GoalCondition, ScenarioWorld};
@@ -18,8 +19,8 @@ pub(crate) struct Mentions {
 }
 
 impl Mentions {
-    /// Returns what the scenario's caption names. If there is no caption, or it is a takeaway, returns
-    /// the indexes of the entries in a challenge's goals, and of the writes whose fate is reported.
+    /// Returns what to highlight for the scenario's caption. If there is none, or it is a takeaway,
+    /// that is the entries in a challenge's goals, and the writes whose fate is reported.
     pub(crate) fn of(world: &ScenarioWorld) -> Mentions {
         let Some(caption) = world.caption().filter(|caption| !caption.is_takeaway) else {
             return Mentions {
@@ -83,7 +84,8 @@ fn words(sentence: &str) -> Vec<&str> {
         .collect()
 }
 
-/// Returns the indexes in phrases such as "entry 3", "index 2", "entries 3 to 5" and "term-2 entry".
+/// Returns the indexes in phrases such as "entry 3", "index 2", "entries 3 to 5" and "term-2
+/// entry".
 fn indexes_in(world: &ScenarioWorld, words: &[&str]) -> Vec<u64> {
     let number = |position: usize| words.get(position)?.parse::<u64>().ok();
     let mut indexes = Vec::new();

@@ -161,7 +161,7 @@ fn the_examples_replay_and_show_their_bugs() {
     let violated = [Property::LeaderCompleteness, Property::SnapshotConsistency];
     for ((example, text), property) in EXAMPLES.iter().zip(example_texts()).zip(violated) {
         let recorded = play(&text).unwrap_or_else(|error| {
-            panic!("{error}; docs/recordings.md shows how to record the examples again")
+            panic!("{error}; adapters/README.md shows how to record the examples again")
         });
 
         assert_eq!(recorded.name, example.name);
@@ -703,7 +703,6 @@ fn corruption() -> impl Strategy<Value = Corruption> {
     })
 }
 
-/// Returns `text` with one of its Booleans, lines or numbers corrupted.
 fn corrupt(
     text: &str,
     position: prop::sample::Index,

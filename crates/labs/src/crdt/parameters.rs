@@ -12,7 +12,8 @@ const PARTITION_AT_MS: u64 = 2_000;
 /// The time for which clients continue after the partition has healed.
 const AFTER_HEALING_MS: u64 = 1_000;
 
-/// The inputs of the CRDT lab. Each has a few choices, which bounds the work that a link can ask for.
+/// The inputs of the CRDT lab. Each has a few choices, which bounds the work that a link can ask
+/// for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CrdtParameters {
     /// The application, which brings its clients.

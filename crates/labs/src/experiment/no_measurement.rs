@@ -92,7 +92,7 @@ impl NoMeasurement {
         Some(reason)
     }
 
-    /// Explains the reason to the user, and suggests a range if the election timeout is fixed.
+    /// Explains the reason to the user.
     pub fn describe(self) -> String {
         match self {
             NoMeasurement::NoLeader {

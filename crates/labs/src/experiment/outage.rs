@@ -88,7 +88,7 @@ pub fn workload_start_us(scenario: &Scenario) -> u64 {
 /// time zero, such as a slow link, are initial conditions and do not end it. But if the cluster is
 /// still not ready at the next fault, those may be the cause, so there is no warm-up.
 ///
-/// There is also none if the cluster never becomes ready, so that the requests count as failures.
+/// There is also none if the run ends during the warm-up, so that the requests count as failures.
 fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
     if scenario.cluster.clients.is_empty() {
         return 0;

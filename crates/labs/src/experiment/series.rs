@@ -1,4 +1,5 @@
-//! The units of work in an experiment: a trial is one run, and a series is many runs of one scenario.
+//! The units of work in an experiment: a trial is one run, and a series is many runs of one
+//! scenario.
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -16,8 +16,8 @@ pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 /// interval and no difference is significant.
 pub const MIN_RUNS: usize = 10;
 
-/// The number of values below which charts, tables and sentences omit the 99th percentile. With this
-/// many, five values lie above it.
+/// The number of values below which charts, tables and sentences omit the 99th percentile. With
+/// this many, five values lie above it.
 pub const MIN_VALUES_FOR_P99: usize = 500;
 
 /// The number of bootstrap resamples.
@@ -186,7 +186,8 @@ impl Sample {
 
     /// Computes a statistic as if run `i` had occurred `weights[i]` times.
     fn weighted(&self, statistic: Statistic, weights: &[u32]) -> f64 {
-        // `ratio_to` draws only from the runs that both samples have, so further runs weigh nothing.
+        // `ratio_to` draws only from the runs that both samples have, so further runs weigh
+        // nothing.
         let weight = |run: &u32| f64::from(weights.get(*run as usize).copied().unwrap_or(0));
         let total: f64 = self.runs.iter().map(weight).sum();
         let tagged = self.values.iter().zip(&self.runs);
@@ -324,8 +325,8 @@ mod tests {
 
     #[test]
     fn intervals_contain_the_true_value_as_often_as_stated() {
-        // Bit 60 keeps these draws apart from the bootstrap's, and 53 bits fill an `f64`. The median
-        // and the mean of the uniform distribution are both 0.5.
+        // Bit 60 keeps these draws apart from the bootstrap's, and 53 bits fill an `f64`. The
+        // median and the mean of the uniform distribution are both 0.5.
         let uniform =
             |index: u64| (SplitMix64::output_at(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
         for statistic in [Statistic::MEDIAN, Statistic::Mean] {

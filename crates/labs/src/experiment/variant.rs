@@ -77,7 +77,6 @@ fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenari
     }
 }
 
-/// Returns the index of a line whose statement may occur only once, but is repeated in `combined`.
 fn overridden_line(lines: &[&str], combined: &str) -> Option<usize> {
     Scenario::check(combined).into_iter().find_map(|error| {
         let Expected::Once(keyword) = error.expected else {

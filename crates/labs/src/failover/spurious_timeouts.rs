@@ -17,7 +17,8 @@ use crate::experiment::statistics::{SECONDS_PER_YEAR, median_delay_us};
 const TIMEOUT_STEPS: u32 = 16;
 /// The longest streak of heartbeats that is considered. Ignoring the rest only raises the bound.
 const MAX_STREAK: u32 = 500;
-/// The number of standard deviations at which the simulator truncates log-normal delays, rounded up.
+/// The number of standard deviations at which the simulator truncates log-normal delays, rounded
+/// up.
 const MAX_DEVIATIONS: f64 = 4.05;
 /// The share of log-normal delays that the simulator spreads evenly up to that limit.
 const TAIL_SHARE: f64 = 1.0 / 128.0;

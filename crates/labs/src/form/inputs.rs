@@ -81,7 +81,6 @@ impl Inputs {
         inputs
     }
 
-    /// Trims and parses the text of a field, and attributes an error to that field.
     pub(crate) fn parse<T>(
         &self,
         key: &'static str,

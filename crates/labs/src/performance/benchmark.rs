@@ -38,8 +38,8 @@ pub struct BenchmarkReport {
     pub benchmark: Benchmark,
     /// The values of each variant.
     pub samples: Vec<Sample>,
-    /// The effect of halving each cost, the greatest gain first. Only the latency or throughput of a
-    /// single variant has them.
+    /// The effect of halving each cost, the greatest gain first. Only the latency or throughput of
+    /// a single variant has them.
     pub speedups: Vec<Speedup>,
     /// For each variant that measured nothing, the reason.
     pub failures: Vec<Option<NoMeasurement>>,

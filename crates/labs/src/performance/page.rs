@@ -23,6 +23,8 @@ use crate::t;
 /// The lab's tab.
 pub const TAB: Tab = Tab::Lab("performance");
 
+/// The choice in the `vary` menu that charts the request rate instead of a [`SweptField`].
+const VARY_LOAD: &str = "load";
 const MAX_SWEEP_VALUES: usize = 8;
 const MAX_APPLY_US: u64 = 100_000;
 /// The shortest run. In this time, an overloaded cluster builds up a clear backlog.
@@ -60,7 +62,7 @@ enum Curve {
 
 /// Describes the lab's page.
 pub fn form() -> Form {
-    let mut choices = vec![("load", t!("choice-load"))];
+    let mut choices = vec![(VARY_LOAD, t!("choice-load"))];
     choices.extend(swept_fields().map(|field| (field.key, field.label)));
 
     let mut fields = cluster::fields();
@@ -131,7 +133,7 @@ fn ask(inputs: &Inputs) -> Asked {
         seeds,
     };
 
-    let mut choices = vec!["load"];
+    let mut choices = vec![VARY_LOAD];
     choices.extend(swept_fields().map(|field| field.key));
     let varied = inputs.parse("vary", |text| parse::choice(text, &choices))?;
     let curve = match swept_fields().iter().find(|field| field.key == varied) {
@@ -193,7 +195,6 @@ fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<C
 }
 
 impl PerformanceQuestion {
-    /// Returns the headline for the user's load, and a sentence on each cost that was halved.
     fn describe_baseline(&self, results: &[Vec<Trial>]) -> (String, Vec<String>) {
         let report = self.baseline.report(results);
         if let Some(failure) = report.failures[0] {
@@ -202,7 +203,7 @@ impl PerformanceQuestion {
 
         // A backlog grows for as long as the run lasts, so its latency cannot rank the costs.
         let median_ms = report.samples[0].quantile(0.5);
-        if let Some(overload) = self.overload(throughput(&results[0]), median_ms) {
+        if let Some(overload) = self.describe_overload(throughput(&results[0]), median_ms) {
             return (overload, Vec::new());
         }
 
@@ -217,11 +218,11 @@ impl PerformanceQuestion {
     }
 
     /// Says why the user's load was not served, if it was not.
-    fn overload(&self, completed: f64, median_ms: f64) -> Option<String> {
+    fn describe_overload(&self, completed: f64, median_ms: f64) -> Option<String> {
         let rate = self.rate;
 
-        // Entries are applied one at a time, which limits the rate. The limit is calculated, because
-        // a short run would not reveal a load that is slightly above it.
+        // Entries are applied one at a time, which limits the rate. The limit is calculated,
+        // because a short run would not reveal a load that is slightly above it.
         let options = &self.baseline.variants[0].scenario.cluster.options;
         let capacity = 1e6 / options.apply_latency.apply_us as f64;
 
@@ -262,13 +263,13 @@ impl Question for PerformanceQuestion {
     }
 
     fn answer(&self, results: &[Vec<Trial>]) -> Answer {
-        let (baseline, curve) = results.split_at(self.baseline.series().len());
+        let (baseline_results, curve_results) = results.split_at(self.baseline.series().len());
         let charted = match &self.curve {
-            Curve::Load(test) => load_answer(test, curve),
-            Curve::Sweep { label, values } => sweep_answer(label, values, curve),
+            Curve::Load(test) => load_answer(test, curve_results),
+            Curve::Sweep { label, values } => sweep_answer(label, values, curve_results),
         };
 
-        let (headline, mut details) = self.describe_baseline(baseline);
+        let (headline, mut details) = self.describe_baseline(baseline_results);
         details.extend(charted.details);
         Answer {
             headline,
@@ -287,7 +288,6 @@ impl Question for PerformanceQuestion {
 fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
     let report = test.report(results);
     if report.failure.is_some() {
-        // No request succeeded even at the lowest rate, so the chart and the table are left out.
         return Answer::default();
     }
 
@@ -311,14 +311,13 @@ fn sweep_answer(
 ) -> Answer {
     let mut rows = Vec::new();
     let mut points = Vec::new();
-    for ((value, _), trials) in values.iter().zip(results) {
+    for (index, ((value, _), trials)) in values.iter().zip(results).enumerate() {
         let latency_ms = Sample::of(trials);
         rows.push(row(value.clone(), throughput(trials), &latency_ms));
 
-        let x = points.len() as f64;
         points.push(SweepPoint::new(
             value.clone(),
-            x,
+            index as f64,
             Metric::Latency,
             &latency_ms,
         ));

@@ -173,14 +173,12 @@ fn settings_of(members: &Members) -> MemberSettings {
 struct Planner<'a> {
     /// The membership after the last of `steps`.
     members: MemberSettings,
-    /// The fault tolerance before the first step.
     initial_tolerance: usize,
     failures: &'a Failures,
     steps: Vec<MembershipStep>,
 }
 
 impl Planner<'_> {
-    /// Describes a step that results in configuration `next`, without a warning.
     fn analyze(
         &self,
         change: Option<MemberChange>,

@@ -62,10 +62,10 @@ pub fn form() -> Form {
 
 fn ask(inputs: &Inputs) -> Asked {
     let (members, quorums) =
-        inputs.parse("voters", |text| majorities(bounded(parse::voters(text)?)?))?;
+        inputs.parse("voters", |text| majority_quorums(parse_voters(text)?))?;
     let target = inputs.parse("to", |text| match text {
         "" => Ok(members.voters().to_vec()),
-        _ => bounded(parse::voters(text)?),
+        _ => parse_voters(text),
     })?;
 
     let down = inputs.parse("down", |text| {
@@ -95,13 +95,17 @@ fn ask(inputs: &Inputs) -> Asked {
     }))
 }
 
-fn majorities(voters: Vec<ServerId>) -> Result<(Members, QuorumSystem), String> {
+fn majority_quorums(voters: Vec<ServerId>) -> Result<(Members, QuorumSystem), String> {
     let members = Members::new(voters).map_err(|error| error.to_string())?;
     let quorums = QuorumSystem::of(&members.clone().into()).map_err(|error| error.to_string())?;
     Ok((members, quorums))
 }
 
-fn bounded(ids: Vec<ServerId>) -> Result<Vec<ServerId>, String> {
+fn parse_voters(text: &str) -> Result<Vec<ServerId>, String> {
+    check_max_id(parse::voters(text)?)
+}
+
+fn check_max_id(ids: Vec<ServerId>) -> Result<Vec<ServerId>, String> {
     if ids.iter().any(|id| id.0 > MAX_ID) {
         return Err(t!("expected-lower-ids", max = MAX_ID));
     }
@@ -111,7 +115,7 @@ fn bounded(ids: Vec<ServerId>) -> Result<Vec<ServerId>, String> {
 /// Parses groups of servers, such as `1,2 | 3`. They may include servers that do not vote.
 fn parse_sites(text: &str) -> Result<Vec<Vec<ServerId>>, String> {
     // Reading all groups as one list finds a server that is in two sites.
-    bounded(parse::servers(&text.replace('|', ","))?)?;
+    check_max_id(parse::servers(&text.replace('|', ","))?)?;
 
     let mut sites = text
         .split('|')
@@ -170,7 +174,8 @@ impl Question for ToleranceQuestion {
             lines.push(format!("at 0s crash {}", join(down, " ")));
         }
 
-        // Elect a server that stays, or else the last one to leave, so that every step has a leader.
+        // Elect a server that stays, or else the last one to leave, so that every step has a
+        // leader.
         let running = voters.iter().filter(|id| !down.contains(id));
         if let Some(leader) = running.max_by_key(|id| self.target.contains(id)) {
             lines.push(format!("at 1ms campaign {leader}"));
@@ -213,12 +218,16 @@ impl ToleranceQuestion {
         for (site, _) in &self.failures.sites {
             let down = [&site[..], &self.failures.down].concat();
             if self.quorums.remaining_fault_tolerance(&down).is_none() {
-                let mut voters = site.clone();
-                voters.retain(|id| self.members.voters().contains(id));
-                critical.push(voters);
+                critical.push(self.voters_in(site));
             }
         }
         critical
+    }
+
+    fn voters_in(&self, site: &[ServerId]) -> Vec<ServerId> {
+        let mut voters = site.to_vec();
+        voters.retain(|id| self.members.voters().contains(id));
+        voters
     }
 
     fn plan(&self) -> Result<Vec<MembershipStep>, PlanError> {
@@ -235,8 +244,7 @@ impl ToleranceQuestion {
         let voters = self.members.voters();
         let mut rows = Vec::new();
         for (site, _) in &self.failures.sites {
-            let mut lost = site.clone();
-            lost.retain(|id| voters.contains(id));
+            let lost = self.voters_in(site);
             if lost.is_empty() {
                 continue;
             }
@@ -271,7 +279,7 @@ impl ToleranceQuestion {
         let mut rows = Vec::new();
         for size in COMPARED_SIZES {
             // This cannot fail: each size is at least 1, and small enough to analyze.
-            if let Ok((_, quorums)) = majorities((1..=size).map(ServerId).collect()) {
+            if let Ok((_, quorums)) = majority_quorums((1..=size).map(ServerId).collect()) {
                 let downtime = format_downtime(quorums.availability(&failures));
                 rows.push(vec![
                     size.to_string(),

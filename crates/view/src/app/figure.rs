@@ -3,9 +3,9 @@
 //! A caption that is followed by an invitation (an `invite` line) labels the button. Any other
 //! caption describes the picture.
 //!
-//! While a figure waits, the cluster keeps exchanging heartbeats where possible. Captions are written
-//! for one exact run, so these heartbeats must not become part of it. They are a *detour*: an
-//! [`Action::TakeOver`] cancels the script, and the button later discards all events since then.
+//! While a figure waits, the cluster keeps exchanging heartbeats where possible. Captions are
+//! written for one exact run, so these heartbeats must not become part of it. They are a *detour*:
+//! an [`Action::TakeOver`] cancels the script, and the button later discards all events since then.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -159,7 +159,8 @@ pub fn crash_or_restart(world: &ScenarioWorld, server: ServerId) -> Action {
     }
 }
 
-/// Returns whole heartbeat intervals after `start` in which nothing else happens without the script.
+/// Returns whole heartbeat intervals after `start` in which nothing else happens without the
+/// script.
 fn idle_range(start: &ScenarioWorld) -> Option<Range<Time>> {
     // Stopping the script would remove whatever its caption marks in the picture.
     let caption = start.caption()?;

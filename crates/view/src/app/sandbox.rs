@@ -35,8 +35,8 @@ pub fn new_cluster(servers: u64) -> SavedRun {
     SavedRun::new(run, ScenarioSource::Text(text))
 }
 
-/// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for any
-/// other scenario. The user did not send them, so they are not shown as theirs.
+/// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for
+/// any other scenario. The user did not send them, so they are not shown as theirs.
 pub fn setup_requests(scenario: &Scenario) -> u64 {
     let is_new_cluster = scenario
         .steps

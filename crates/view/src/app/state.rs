@@ -104,7 +104,8 @@ pub enum Panel {
     Steps,
 }
 
-/// The panels that share the title *Events*: what has happened, what is pending, and the clients' requests.
+/// The panels that share the title *Events*: what has happened, what is pending, and the clients'
+/// requests.
 pub const EVENT_PANELS: [Panel; 3] = [Panel::Events, Panel::Next, Panel::Requests];
 
 /// The panels that a recording can have, in the order of their tabs.
@@ -313,8 +314,8 @@ impl AppState {
     pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut next = self.clone();
 
-        // A change discards a pending query, except in Build. That query may hold the user's code,
-        // which must outlast any key press while the tab is still being downloaded.
+        // In Build, a pending query may hold the user's code, which must outlast any key press
+        // while the tab is still being downloaded.
         let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
         if self.tab != Tab::Build || replaces_link {
             next.pending_lab_query = None;
@@ -381,9 +382,11 @@ impl AppState {
         }
 
         self.tab = tab;
-        self.is_recording &= tab == Tab::Explore;
         self.dialog = None;
         self.explained_event = None;
+        if tab != Tab::Explore {
+            self.is_recording = false;
+        }
 
         // A lab keeps its inputs, so that the user can return to it from Explore.
         self.lab_states.retain(|state| state.tab.is_lab());

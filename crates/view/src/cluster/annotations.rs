@@ -53,7 +53,7 @@ pub(super) fn walls(layout: &Layout) -> SvgPart {
     SvgPart::decorative("partition", "partition", drawing)
 }
 
-/// Returns a zigzag through `corners`, whose teeth are `swing` pixels high.
+/// Returns a zigzag through `corners`, whose teeth reach `swing` pixels to either side.
 pub(super) fn wall_path(corners: &[Point], swing: f64) -> String {
     let teeth = corners
         .windows(2)
@@ -138,7 +138,6 @@ pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
     parts
 }
 
-/// Draws `label` on a free part of `route`, if there is one, and adds its plate to `taken`.
 fn draw_arrow_label(
     drawing: &mut Drawing,
     layout: &Layout,

@@ -1,7 +1,8 @@
 //! Draws a log entry as a cell, in a log or in flight.
 //!
-//! A cell has the color and the number of its entry's term, and the command below it, as in Figure 6
-//! of the paper. It is filled if the server knows that the entry is committed, and hollow otherwise.
+//! A cell has the color and the number of its entry's term, and the command below it, as in Figure
+//! 6 of the paper. It is filled if the server knows that the entry is committed, and hollow
+//! otherwise.
 
 use raftworks_sim::Term;
 
@@ -80,7 +81,6 @@ impl CellStyle {
         area
     }
 
-    /// Draws `cell` with as many of its details as fit.
     pub(super) fn draw(self, drawing: &mut Drawing, at: Point, cell: &Cell) {
         let color = term_class(cell.term);
         let states = [

@@ -66,8 +66,8 @@ impl Context<'_> {
             .filter(|host| host.is_up() && host.node().is_leader())
     }
 
-    /// Returns the term whose color stands for `term`. That is term 0, which is gray, for an election
-    /// that only repeats earlier ones.
+    /// Returns the term whose color stands for `term`. That is term 0, which is gray, for an
+    /// election that only repeats earlier ones.
     pub(super) fn color(&self, term: Term) -> Term {
         if self.pacer.is_gray(term) {
             Term(0)
@@ -108,7 +108,8 @@ impl Context<'_> {
     }
 }
 
-/// Returns the `matchIndex` and the `nextIndex` that `leader` has for a follower, if both are known.
+/// Returns the `matchIndex` and the `nextIndex` that `leader` has for a follower, if both are
+/// known.
 pub(super) fn match_and_next(leader: &Host, follower: ServerId) -> Option<(Index, Index)> {
     let node = leader.node();
     Some((

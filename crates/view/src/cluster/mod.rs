@@ -14,8 +14,8 @@
 //! end can patch only the groups that changed. A [`Painter`] draws them whenever the pacer has
 //! something new to show. In between, it only computes a [`Pose`] for each part.
 //!
-//! Three more terms recur. A *card* is the box of a client or of the attacker. A *label* briefly says
-//! what a participant has just decided or learned. A *plate* is the box behind a few words.
+//! Three more terms recur. A *card* is the box of a client or of the attacker. A *label* briefly
+//! says what a participant has just decided or learned. A *plate* is the box behind a few words.
 //!
 //! - `geometry`, `text`: boxes, routes, and text that fits.
 //! - `seating`, `layout`, `window`, `flight`: the order of the servers, their positions, the visible
@@ -84,7 +84,7 @@ pub struct DisplayOptions {
 /// A message that led to a violation, drawn as an arrow between two servers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CauseArrow {
-    /// The server at which the arrow starts. Its term gives the arrow its color.
+    /// The server at which the arrow starts. Its term colors the arrow, unless that is faulty.
     pub from: ServerId,
     /// The server at which the arrow points.
     pub to: ServerId,

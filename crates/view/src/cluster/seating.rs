@@ -65,7 +65,6 @@ impl Seating {
         100 * servers.iter().map(|&id| self.row(id)).sum::<usize>() / servers.len()
     }
 
-    /// Returns the row of a server, or 0 if it has no seat.
     pub(super) fn row(&self, id: ServerId) -> usize {
         self.order
             .iter()

@@ -29,8 +29,42 @@ pub(super) const MIN_RADIUS_FOR_TERM: f64 = 24.0;
 const MIN_RADIUS_FOR_DISPLACED_TERM: f64 = 18.0;
 /// The radius for which the icons of badges are drawn.
 const ICON_RADIUS: f64 = 13.0;
-/// The centers of a server's badges, in multiples of its radius. Further badges are not drawn.
+/// The part of a badge's radius that is the same on every server.
+const BADGE_BASE_RADIUS_PX: f64 = 4.5;
+
+/// The width that a tag's plate adds to its text.
+const TAG_PADDING_EM: f64 = 0.8;
+/// The padding that remains when the text is too long for the plate.
+const MIN_TAG_PADDING_PX: f64 = 4.0;
+const TAG_HEIGHT_EM: f64 = 1.3;
+
+// The following lengths are multiples of the server's radius.
+
+/// The radius of the mark around a server.
+const MARK_RADIUS: f64 = 1.33;
+/// The distance from a leader's center to the corners of its hexagon.
+const HEXAGON_RADIUS: f64 = 1.12;
+const CANDIDATE_BODY_RADIUS: f64 = 0.88;
+const CANDIDATE_EDGE_RADIUS: f64 = 0.93;
+const CANDIDATE_EDGE_WIDTH: f64 = 0.15;
+const TIMER_STROKE_WIDTH: f64 = 0.1;
+
+const TEXT_WIDTH: f64 = 1.55;
+/// The width for a name that has been cut down to its number.
+const NUMBER_WIDTH: f64 = 1.85;
+const NAME_Y: f64 = -0.29;
+const NAME_FONT: f64 = 0.56;
+/// The font size of a name that has no term below it.
+const LONE_NAME_FONT: f64 = 0.7;
+const TERM_Y: f64 = 0.24;
+const TERM_FONT: f64 = 0.35;
+const TAG_Y: f64 = 1.08;
+const TAG_FONT: f64 = 0.36;
+
+/// The centers of a server's badges. Further badges are not drawn.
 const BADGE_POSITIONS: [(f64, f64); 3] = [(0.98, -0.72), (-0.9, -0.8), (1.05, 0.85)];
+/// The part of a badge's radius that grows with the server.
+const BADGE_GROWTH: f64 = 0.27;
 
 /// A sign for the part of a server that is faulty.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -92,7 +126,7 @@ impl ServerView {
             term: if has_room_for_term { status.term } else { None },
             role: status.role,
             badges: status.faults.iter().map(|(badge, _)| *badge).collect(),
-            tag: tag(cx, id, status),
+            tag: tag_text(cx, id, status),
             tag_room: cx.layout.room_around(id),
             accessible_name: status.accessible_name(cx, host),
         }
@@ -101,7 +135,7 @@ impl ServerView {
     /// Draws the server around the origin.
     pub(super) fn draw(&self, radius: f64) -> SvgPart {
         let mut drawing = Drawing::default();
-        drawing.circle("mark", ORIGIN, 1.33 * radius, None);
+        drawing.circle("mark", ORIGIN, MARK_RADIUS * radius, None);
         self.draw_body(&mut drawing, radius);
         self.draw_name(&mut drawing, radius);
         self.draw_tag(&mut drawing, radius);
@@ -120,15 +154,12 @@ impl ServerView {
     fn draw_body(&self, drawing: &mut Drawing, radius: f64) {
         match self.role {
             Some(Role::Leader) => {
-                let corners = (0..6).map(|corner| {
-                    let (sin, cos) = (TAU * f64::from(corner) / 6.0).sin_cos();
-                    point(1.12 * radius * sin, 1.12 * radius * cos)
-                });
-                drawing.path("body", &polyline(corners, true), None);
+                drawing.path("body", &hexagon_path(HEXAGON_RADIUS * radius), None);
             }
             Some(Role::Candidate | Role::PreCandidate) => {
-                drawing.circle("body", ORIGIN, 0.88 * radius, None);
-                drawing.unit_path("edge", &circle_path(ORIGIN, 0.93 * radius), 0.15 * radius);
+                drawing.circle("body", ORIGIN, CANDIDATE_BODY_RADIUS * radius, None);
+                let edge = circle_path(ORIGIN, CANDIDATE_EDGE_RADIUS * radius);
+                drawing.unit_path("edge", &edge, CANDIDATE_EDGE_WIDTH * radius);
             }
             Some(Role::Follower) | None => drawing.circle("body", ORIGIN, radius, None),
         }
@@ -136,35 +167,34 @@ impl ServerView {
 
     fn draw_name(&self, drawing: &mut Drawing, radius: f64) {
         let line = |y: f64, size: f64| {
-            TextBox::centered(point(0.0, y * radius), size * radius, 1.55 * radius)
+            TextBox::centered(point(0.0, y * radius), size * radius, TEXT_WIDTH * radius)
         };
         let name = format!("S{}", self.id);
 
         if let Some(term) = self.term {
             // On a small server, the term moves down so that the two lines do not overlap.
-            let name_y = -0.29;
-            let term_y = f64::max(0.24, MIN_FONT / radius + name_y);
+            let term_y = f64::max(TERM_Y, MIN_FONT / radius + NAME_Y);
             let choices: [&str; 2] = [&t!("drawing-term", term), &term.to_string()];
-            line(name_y, 0.56).draw(drawing, "name", &name);
-            line(term_y, 0.35).draw_first(drawing, "term", &choices);
+            line(NAME_Y, NAME_FONT).draw(drawing, "name", &name);
+            line(term_y, TERM_FONT).draw_first(drawing, "term", &choices);
             return;
         }
         if 2.0 * radius < MIN_FONT {
             return;
         }
 
-        let mut only_line = line(0.0, 0.7);
+        let mut only_line = line(0.0, LONE_NAME_FONT);
         if only_line.fits(&name) {
             only_line.draw(drawing, "name", &name);
         } else {
-            // A bare number may take the whole disc.
-            only_line.max_width = 1.85 * radius;
-            only_line.draw_first(drawing, "name", &[&name[1..]]);
+            let number = &name["S".len()..];
+            only_line.max_width = NUMBER_WIDTH * radius;
+            only_line.draw_first(drawing, "name", &[number]);
         }
     }
 
     fn draw_badges(&self, drawing: &mut Drawing, radius: f64) {
-        let size = 0.27 * radius + 4.5;
+        let size = BADGE_GROWTH * radius + BADGE_BASE_RADIUS_PX;
         for (badge, (x, y)) in self.badges.iter().zip(BADGE_POSITIONS) {
             let at = point(x * radius, y * radius);
             drawing.circle("badge", at, size, None);
@@ -180,13 +210,14 @@ impl ServerView {
 
         // A long tag moves aside, to stay in the picture and off the logs and the clients.
         let Range { start, end } = self.tag_room;
-        let size = (0.36 * radius).max(MIN_FONT);
-        let width = (text::width(&self.tag, size) + 0.8 * size).min(end - start);
+        let size = (TAG_FONT * radius).max(MIN_FONT);
+        let width = (text::width(&self.tag, size) + TAG_PADDING_EM * size).min(end - start);
         let x = (start + width / 2.0).max(0.0).min(end - width / 2.0);
 
-        let plate = RoundedBox::new(point(x, 1.08 * radius), width, 1.3 * size, size);
+        let plate = RoundedBox::new(point(x, TAG_Y * radius), width, TAG_HEIGHT_EM * size, size);
         plate.draw(drawing, "plate");
-        TextBox::centered(plate.center, size, width - 4.0).draw(drawing, "words", &self.tag);
+        let words = TextBox::centered(plate.center, size, width - MIN_TAG_PADDING_PX);
+        words.draw(drawing, "words", &self.tag);
     }
 }
 
@@ -219,7 +250,7 @@ fn server_class(cx: &Context<'_>, host: &Host, status: &Status) -> String {
 }
 
 /// Returns the text of a server's tag. The label comes last, because the end may be truncated.
-fn tag(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
+fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
     // In a ring, neighbors would cover each other's labels.
     let has_room = cx.layout.ring.is_none() || cx.options.selection == Selection::Server(id);
     let labels = &cx.world.scenario().server_labels;
@@ -229,6 +260,15 @@ fn tag(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
         status.joint.map_or("", |joint| joint.tag),
         label.map_or("", |(_, text)| text),
     ])
+}
+
+/// Returns the path of a regular hexagon around the origin, with a corner at the top.
+fn hexagon_path(radius: f64) -> String {
+    let corners = (0..6).map(|corner| {
+        let (sin, cos) = (TAU * f64::from(corner) / 6.0).sin_cos();
+        point(radius * sin, radius * cos)
+    });
+    polyline(corners, true)
 }
 
 /// Returns the path of a circle that starts at the top and runs clockwise.
@@ -256,13 +296,11 @@ pub(super) fn timer_class(cx: &Context<'_>, host: &Host) -> Option<&'static str>
 /// Draws the ring that drains until a server's election timeout.
 pub(super) fn timer(id: ServerId, at: Point, server_radius: f64, class: &str) -> SvgPart {
     let radius = TIMER_RADIUS * server_radius;
+    let stroke_width = TIMER_STROKE_WIDTH * server_radius;
+
     let mut drawing = Drawing::default();
-    drawing.circle("track", at, radius, Some(0.1 * server_radius));
-    drawing.unit_path(
-        "election-timer",
-        &circle_path(at, radius),
-        0.1 * server_radius,
-    );
+    drawing.circle("track", at, radius, Some(stroke_width));
+    drawing.unit_path("election-timer", &circle_path(at, radius), stroke_width);
     SvgPart::decorative(format!("timer-{id}"), class, drawing)
 }
 

@@ -37,8 +37,8 @@ impl ElectionTimers {
         }
     }
 
-    /// Returns the fraction of the ring of `host` that is left at `now_us`, from 0 to 1. It is 0 for
-    /// a leader and for a server that is down.
+    /// Returns the fraction of the ring of `host` that is left at `now_us`, from 0 to 1. It is 0
+    /// for a leader and for a server that is down.
     pub(super) fn left(&self, host: &Host, now_us: u64) -> f64 {
         let Some(deadline) = election_deadline(host) else {
             return 0.0;
@@ -61,7 +61,8 @@ impl ElectionTimers {
     }
 }
 
-/// Returns when the election timer of `host` expires on its local clock, if it is running and known.
+/// Returns when the election timer of `host` expires on its local clock, if it is running and
+/// known.
 pub(super) fn election_deadline(host: &Host) -> Option<Time> {
     let node = host.node();
     if !host.is_up() || node.is_leader() {
@@ -113,9 +114,9 @@ fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
 
 /// Returns the first of `steps` and those that follow it without delay.
 ///
-/// They end before an invitation, which waits for the user, and before a caption. If they are in the
-/// future, they run past one caption, so that a ring is already empty when the caption just before
-/// its timeout appears.
+/// They end before an invitation, which waits for the user, and before a caption. If they are in
+/// the future, they run past one caption, so that a ring is already empty when the caption just
+/// before its timeout appears.
 fn simultaneous_steps(steps: &[ScenarioStep], is_future: bool) -> &[ScenarioStep] {
     let max_captions = usize::from(is_future);
     let mut captions = 0;

@@ -68,8 +68,8 @@ impl LogWindow {
             self.is_pinned = false;
         }
         if !self.is_pinned {
-            // While a leader repairs a log, the window looks back at earlier entries. It must not jump
-            // to the end between two messages.
+            // While a leader repairs a log, the window looks back at earlier entries. It must not
+            // jump to the end between two messages.
             if was_at_end || !cx.pacer.messages().any(|shown| shown.has_words) {
                 self.first = self.max_first;
             }
@@ -115,7 +115,6 @@ impl LogWindow {
             .map_or(1, |hidden| hidden + 1)
     }
 
-    /// Returns whether `index` takes up a column in the log of `host`. Only no-ops are skipped.
     pub(super) fn has_column(self, host: &Host, index: u64) -> bool {
         let entry = host.node().log().get(Index(index));
         self.has_indexes || !entry.is_some_and(|entry| matches!(entry.payload, Payload::Noop))
@@ -133,7 +132,8 @@ fn column_count(cx: &Context<'_>) -> u64 {
     let has_high_terms = hosts.iter().any(|host| host.node().log().last().term.0 > 9);
     let digits = if has_high_terms { 2.0 } else { 1.0 };
 
-    // Logs that a scenario starts with are there to be compared, along with the next leader's entry.
+    // Logs that a scenario starts with are there to be compared, along with the next leader's
+    // entry.
     let initial_logs = &cx.world.settings().logs;
     let for_initial_logs = initial_logs
         .iter()

@@ -39,7 +39,8 @@ pub enum Prominence {
     Minor,
 }
 
-/// Returns the buttons for `selection`, including those that would be [refused](super::refusal) now.
+/// Returns the buttons for `selection`, including those that would be [refused](super::refusal)
+/// now.
 pub fn buttons(world: &ScenarioWorld, selection: Selection) -> Vec<Button> {
     let Some(target) = Target::new(world, selection) else {
         return Vec::new();
@@ -143,7 +144,6 @@ impl ButtonRow {
         ButtonRow { is_shown, ..self }
     }
 
-    /// Returns the button for `target`, unless it is hidden or the run does not allow its lines.
     pub(super) fn button(&self, target: Target<'_>) -> Option<Button> {
         if !(self.is_shown)(target) {
             return None;

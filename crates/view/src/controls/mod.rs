@@ -33,7 +33,8 @@ pub use typed_line::{LineError, example_line, parse_line};
 
 /// Returns why `actions` would all be skipped now, or `None` if one of them would have an effect.
 ///
-/// It tries them on a copy of the cluster, so that no control repeats the simulator's preconditions.
+/// It tries them on a copy of the cluster, so that no control repeats the simulator's
+/// preconditions.
 pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> {
     // An external node cannot be copied. A trial would run it, and replay it from its start.
     if world.is_live_external() {

@@ -79,7 +79,6 @@ pub(super) struct ChoiceRow {
 }
 
 impl PickerRow {
-    /// Returns the picker for `target`, unless it has no value or the run does not allow a choice.
     fn picker(&self, target: Target<'_>, gaps: &[(&str, String)]) -> Option<Picker> {
         let current = (self.current)(target)?;
         let lines = fill(self.lines, gaps);

@@ -87,8 +87,8 @@ fn heal_button(world: &ScenarioWorld) -> Repair {
     }
 }
 
-/// Returns the button that undoes the faults without a button of their own, and then does what `heal`
-/// and `restart` do.
+/// Returns the button that undoes the faults without a button of their own, and then does what
+/// `heal` and `restart` do.
 fn repair_button(faults: &[UndoableFault], heal: &Repair, restart: &Repair) -> Repair {
     let others: Vec<&UndoableFault> = faults
         .iter()
@@ -136,8 +136,8 @@ impl Repair {
     }
 }
 
-/// Returns the second line of the Repair button if `fault` is the only one: what the fault affects or,
-/// where that would not be obvious, what the button does about it.
+/// Returns the second line of the Repair button if `fault` is the only one: what the fault affects
+/// or, where that would not be obvious, what the button does about it.
 fn remedy(fault: &ActiveFault) -> String {
     match fault {
         ActiveFault::Servers(fault, servers) => match (fault, &servers[..]) {

@@ -1,7 +1,7 @@
 //! Every control of the playground, as lines of the scenario language.
 //!
-//! Semicolons separate lines. The selection fills gaps such as `{server}`, and the value of a choice
-//! fills `{}`. The compiler cannot check the lines, so the tests perform all of them.
+//! Semicolons separate lines. The selection fills gaps such as `{server}`, and the value of a
+//! choice fills `{}`. The compiler cannot check the lines, so the tests perform all of them.
 
 #![expect(
     clippy::redundant_closure_for_method_calls,
@@ -240,7 +240,8 @@ const OFF_OR_ON: &[ChoiceRow] = choices![
     "choice-on" => "on",
 ];
 
-/// The par of a challenge, its target number of moves, assumes that links are cut in both directions.
+/// The par of a challenge, its target number of moves, assumes that links are cut in both
+/// directions.
 fn allows_one_way_cuts(link: Target<'_>) -> bool {
     !link.world.scenario().is_challenge()
 }

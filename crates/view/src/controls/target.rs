@@ -98,7 +98,6 @@ impl<'a> Target<'a> {
     pub(super) fn role(self) -> MemberRole {
         match (self.selection, effective_configuration(self.world)) {
             (Selection::Server(id), Some(configuration)) => member_role(configuration, id),
-            // The selection is not a server, or there is no configuration to be a member of.
             _ => MemberRole::NonMember,
         }
     }

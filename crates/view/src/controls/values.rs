@@ -1,8 +1,8 @@
 //! Reads the current value of each picker from the world, in the words of the scenario language.
 //!
-//! A picker compares that text with the values of its choices. A state that no line can express, such
-//! as servers with different settings, is returned as a phrase for the user and matches no choice.
-//! `None` hides the picker.
+//! A picker compares that text with the values of its choices. A state that no line can express,
+//! such as servers with different settings, is returned as a phrase for the user and matches no
+//! choice. `None` hides the picker.
 
 use raftworks_core::Config;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
@@ -90,7 +90,8 @@ pub(super) fn clock(target: Target<'_>) -> Option<String> {
     })
 }
 
-/// Returns the parameters in which the links differ from a normal one. A single server has no links.
+/// Returns the parameters in which the links differ from a normal one. A single server has no
+/// links.
 pub(super) fn network(target: Target<'_>) -> Option<String> {
     let links = target.links();
     let Link { settings, .. } = links.first()?;

@@ -3,7 +3,6 @@
 
 use std::fmt::Display;
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Attack, ClientId, Fault, MemberChange, ReadMode, Selector, ServerId, SkipReason,
 };
@@ -11,10 +10,8 @@ use raftworks_sim::{
 use super::faults::{fault_targets, link_action_text, link_change, server_fault_text};
 use super::names::{message, value_or_nothing};
 use super::sentence::sentence;
-use super::words::fault_label;
 use super::{Sentence, servers};
-use crate::i18n::join;
-use crate::{about_servers, t};
+use crate::t;
 
 /// Describes an action in the imperative, or says why it was skipped. `groups` are the servers that
 /// its selectors matched.
@@ -47,126 +44,6 @@ pub(crate) fn action_sentence(
     sentence!("action-from-outside", text)
 }
 
-/// Reports a common fault or repair as an event. Among the steps of a story, the action's own
-/// sentence would read as an instruction.
-pub(super) fn happened(action: &Action, groups: &[Vec<ServerId>]) -> Option<Sentence> {
-    // In `cut all -> 1`, the group for `all` includes server 1, which must not be named twice.
-    let name = |group: &Vec<ServerId>| {
-        let mut ids = group.clone();
-        ids.retain(|&id| group.len() == 1 || !groups.contains(&vec![id]));
-        servers(&ids)
-    };
-    let names: Vec<String> = groups.iter().map(name).collect();
-
-    let text = match (action, groups) {
-        (Action::Crash(_), [ids]) => about_servers!(ids, "happened-crash"),
-        (Action::Restart(_), [ids]) => about_servers!(ids, "happened-restart"),
-        (Action::Pause(_), [ids]) => about_servers!(ids, "happened-pause"),
-        (Action::Resume(_), [ids]) => about_servers!(ids, "happened-resume"),
-        (Action::Wipe(_), [ids]) => about_servers!(ids, "happened-wipe"),
-        (Action::Partition(..), [ids]) => about_servers!(ids, "happened-isolate"),
-        (Action::Partition(..), _) => t!("happened-partition", sides = partition_sides(&names)),
-        (Action::Heal, _) => t!("happened-heal").to_owned(),
-        (Action::Cut { .. }, [_, _]) => t!("happened-cut", from = names[0], to = names[1]),
-        (Action::Restore { .. }, [_, _]) => t!("happened-restore", from = names[0], to = names[1]),
-        _ => return None,
-    };
-    Some(sentence!("action-from-outside", text))
-}
-
-/// Reports an action that has had an effect, for the history. `is_two_way` is set for an action on
-/// links whose opposite direction has changed too.
-pub(crate) fn performed_action(
-    action: &Action,
-    groups: &[Vec<ServerId>],
-    is_two_way: bool,
-) -> String {
-    let is_all = action
-        .selectors()
-        .map(|selector| selector == Some(&Selector::All));
-    let [first, second] = [0, 1].map(|index| {
-        if is_all[index] {
-            t!("action-all-servers").to_owned()
-        } else {
-            servers(groups.get(index).map_or(&[], Vec::as_slice))
-        }
-    });
-
-    let is_one_server = groups.first().is_some_and(|group| group.len() == 1) && !is_all[0];
-    if is_one_server && let Some((_, label)) = fault_label(action) {
-        return format!("{first} {label}");
-    }
-
-    let is_every_link_of_one = is_two_way && is_one_server && is_all[1];
-    match action {
-        Action::Cut { .. } if is_every_link_of_one => {
-            about_servers!(&groups[0], "happened-isolate")
-        }
-        Action::Cut { .. } if is_two_way => t!("happened-cut-both", from = first, to = second),
-        Action::Restore { .. } if is_every_link_of_one => {
-            format!("{first} {}", t!("does-reconnect"))
-        }
-        Action::Restore { .. } if is_two_way => {
-            t!("happened-restore-both", from = first, to = second)
-        }
-        Action::SetLink { change, .. } if is_all == [true; 2] => {
-            t!("happened-set-all-links", change = link_change(change))
-        }
-        Action::SetLink { change, .. } => {
-            let route = if is_two_way {
-                t!("action-route-between", one = first, other = second)
-            } else {
-                t!("action-route-from", from = first, to = second)
-            };
-            t!("happened-set-links", route, change = link_change(change))
-        }
-        Action::Drop(id) => t!("happened-drop", message = message(*id)),
-        Action::Hold(id) => t!("happened-hold", message = message(*id)),
-        Action::Release(id) => t!("happened-release", message = message(*id)),
-        Action::Duplicate(id) => t!("happened-duplicate", message = message(*id)),
-        Action::Fault(Fault::Delay(id, _)) => t!("happened-delay", message = message(*id)),
-        Action::Readmit(_) if is_one_server => t!("happened-readmit", servers = first),
-        Action::Change {
-            change: MemberChange::Remove(_),
-            ..
-        } => t!("happened-remove", servers = first),
-        Action::Transfer { .. } if is_one_server => t!("happened-transfer", servers = first),
-        Action::Switch(setting) => t!("happened-switch", setting),
-        Action::Partition(..) if groups.len() > 1 => {
-            let side = |group: &Vec<ServerId>| join(group.iter().map(|id| format!("S{id}")), " ");
-            t!(
-                "happened-partition",
-                sides = join(groups.iter().map(side), " | ")
-            )
-        }
-        _ => match happened(action, groups) {
-            Some(sentence) => sentence.text,
-            None => t!(
-                "happened-other",
-                action = action_sentence(action, groups, None).text
-            ),
-        },
-    }
-}
-
-/// Reports a cut between two `groups` together with the opposite direction, if that is cut too.
-/// One click cuts both, with two actions.
-pub(super) fn two_way_cut(world: &ScenarioWorld, groups: &[Vec<ServerId>]) -> Option<String> {
-    let [from, to] = groups else { return None };
-    let ((&[id], peers) | (peers, &[id])) = (&from[..], &to[..]) else {
-        return None;
-    };
-
-    let is_cut = |from, to| world.link(from, to).is_some_and(|link| link.cut);
-    let is_apart = |peer| peer == id || (is_cut(id, peer) && is_cut(peer, id));
-    if world.hosts().iter().all(|host| is_apart(host.id())) {
-        return Some(about_servers!(&[id], "happened-isolate"));
-    }
-
-    let is_one_link = matches!(*peers, [peer] if is_apart(peer));
-    is_one_link.then(|| t!("happened-cut-both", from = servers(to), to = servers(from)))
-}
-
 /// Returns the selectors of an action's targets, in the order in which its sentence names them.
 pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
     match action {
@@ -177,7 +54,7 @@ pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
 }
 
 /// Lists the sides of a partition so that it is clear where each one ends.
-fn partition_sides(sides: &[String]) -> String {
+pub(super) fn partition_sides(sides: &[String]) -> String {
     sides
         .iter()
         .enumerate()

@@ -3,15 +3,17 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Address, Body, ClientId, Command, CommandResult, Effect, Event, EventKind, Invocation,
+    Action, Address, Body, Command, CommandResult, Effect, Event, EventKind, Invocation,
     LossReason, Message, MessageId, Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;
-use super::actions::{action_sentence, happened, two_way_cut};
+use super::actions::action_sentence;
 use super::decisions::{log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
 use super::names::{command, message_name, read_of, value_or_nothing};
+use super::outcomes::{common_fault_sentence, two_way_cut};
+use super::participants::{address, client_name, subject};
 use super::sentence::sentence;
 use crate::t;
 
@@ -75,12 +77,12 @@ pub fn event_sentence(event: &Event) -> Sentence {
         // The packet is missing only after `ScenarioWorld::omit_packets`, which is for bulk runs.
         EventKind::Delivered { message, packet } => {
             packet.as_ref().map_or_else(initial_sentence, |packet| {
-                delivered(event, *message, packet)
+                delivery_sentence(event, *message, packet)
             })
         }
         EventKind::Lost {
             message, reason, ..
-        } => lost(*message, *reason),
+        } => loss_sentence(*message, *reason),
         EventKind::DeadlinePassed { server } if event.sent.is_empty() => {
             sentence!("event-timer-expires", server)
         }
@@ -89,7 +91,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::WriteFailed { server, .. } => sentence!("event-write-failed", server),
         EventKind::Polled { server } => sentence!("event-polled", server),
         EventKind::Applied { server } => sentence!("event-applied", server),
-        EventKind::ClientActed { .. } => client_acted(event),
+        EventKind::ClientActed { .. } => client_sentence(event),
         EventKind::Narrated => sentence!("event-narrated"),
         // A write without effects was queued. It will go to the leader that the client knows by
         // then, so the sentence does not name its target.
@@ -106,14 +108,15 @@ pub fn event_sentence(event: &Event) -> Sentence {
             groups,
             skipped,
             ..
-        } => match happened(action, groups) {
+        } => match common_fault_sentence(action, groups) {
             Some(sentence) if skipped.is_none() => sentence,
             _ => action_sentence(action, groups, skipped.as_ref()),
         },
     }
 }
 
-/// Describes the event that led from `before` to `after`, for a list of events from different times.
+/// Describes the event that led from `before` to `after`, for a list of events from different
+/// times.
 ///
 /// Such a list can mention several entries with the same index, so each is named with its term.
 pub fn event_with_terms(before: &ScenarioWorld, after: &ScenarioWorld) -> String {
@@ -172,7 +175,7 @@ fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
         .max_by_key(|(_, note)| weight(note))
 }
 
-fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
+fn delivery_sentence(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
     match packet {
         Packet::Raft(message) => raft_sentence(id, message),
         Packet::Request(request) => request_sentence(event, id.to, &request.invocation),
@@ -301,7 +304,7 @@ pub(super) fn with_article(name: &str) -> String {
     article.to_owned() + name
 }
 
-fn lost(id: MessageId, reason: LossReason) -> Sentence {
+fn loss_sentence(id: MessageId, reason: LossReason) -> Sentence {
     let name = with_article(message_name(id.kind));
     let from = address(id.from);
     let to = address(id.to);
@@ -321,7 +324,7 @@ fn lost(id: MessageId, reason: LossReason) -> Sentence {
     sentence!("event-lost", description = text)
 }
 
-fn client_acted(event: &Event) -> Sentence {
+fn client_sentence(event: &Event) -> Sentence {
     for effect in &event.effects {
         match effect {
             Effect::Invoked { client, to, .. } => {
@@ -337,45 +340,6 @@ fn client_acted(event: &Event) -> Sentence {
         }
     }
     sentence!("event-client-waits")
-}
-
-/// Names a server or client at the start of a sentence.
-fn subject(address: Address) -> String {
-    match address {
-        Address::Server(id) => t!("event-server", server = id),
-        Address::Client(id) => client_name(id.0),
-    }
-}
-
-/// Names a server or client in the middle of a sentence.
-pub fn address(address: Address) -> String {
-    match address {
-        Address::Server(id) => t!("event-one-server", server = id),
-        Address::Client(ClientId::USER) => t!("event-user-client").to_owned(),
-        Address::Client(id) => t!("event-one-client", client = id.0),
-    }
-}
-
-/// Names a client at the start of a sentence. Client 0 is the user's.
-pub fn client_name(client: u32) -> String {
-    if ClientId(client) == ClientId::USER {
-        t!("event-your-client").to_owned()
-    } else {
-        t!("event-client", client)
-    }
-}
-
-/// Formats a list of servers, as in "servers 1, 2 and 3".
-pub fn servers(ids: &[ServerId]) -> String {
-    match ids {
-        [] => t!("event-no-server").to_owned(),
-        [one] => t!("event-one-server", server = one),
-        [others @ .., last] => {
-            let name = |server: &ServerId| t!("event-one-server", server);
-            let others: Vec<String> = others.iter().map(name).collect();
-            t!("event-many-servers", others = others.join(", "), last)
-        }
-    }
 }
 
 #[cfg(test)]

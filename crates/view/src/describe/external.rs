@@ -1,8 +1,8 @@
 //! Describes the events of an [external](raftworks_sim::external) implementation.
 //!
-//! The sentences for the core give reasons, as in "counts enough replicas of its entry 2, and commits it".
-//! Another implementation gives no reasons and may have bugs, so these sentences report only what
-//! was observed.
+//! The sentences for the core give reasons, as in "counts enough replicas of its entry 2, and
+//! commits it". Another implementation gives no reasons and may have bugs, so these sentences
+//! report only what was observed.
 
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
@@ -11,8 +11,9 @@ use raftworks_sim::{
 
 use super::Sentence;
 use super::decisions::{entry_range, note_sentence};
-use super::events::{address, with_article};
+use super::events::with_article;
 use super::names::{message_name, role_name};
+use super::participants::address;
 use super::sentence::sentence;
 use crate::t;
 

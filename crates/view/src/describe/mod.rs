@@ -1,15 +1,15 @@
 //! Turns simulator data, such as events, messages and server roles, into text. This text is
 //! shared by all parts of the UI.
 //!
-//! Each function chooses a message from the catalogs (see [`crate::i18n`]) and supplies its
+//! The functions choose messages from the catalogs (see [`crate::i18n`]) and supply their
 //! arguments. Text that only one feature needs lives with that feature. Errors, such as violations
 //! and refusals, are worded by their own `Display` implementations.
 //!
-//! - `events`, `decisions`, `actions`, `faults`: what happened in an event, and why.
+//! - `events`, `decisions`, `actions`, `outcomes`, `faults`: what happened in an event, and why.
 //! - `external`: what was observed in an event of another implementation.
 //! - `words`: the few words on a message in flight, and on a server that decides something.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
-//! - `names`: roles, messages, log entries and lanes.
+//! - `names`, `participants`: roles, messages, log entries, lanes, servers and clients.
 //! - `properties`: what is checked.
 //! - `rules`: the Raft rules that can be disabled.
 //! - `sentence`, `phrases`: building blocks.
@@ -21,6 +21,8 @@ mod events;
 mod external;
 mod faults;
 mod names;
+mod outcomes;
+mod participants;
 mod phrases;
 mod planned_actions;
 mod properties;
@@ -28,17 +30,18 @@ mod rules;
 mod sentence;
 mod words;
 
-pub(crate) use actions::{action_sentence, performed_action};
+pub(crate) use actions::action_sentence;
 pub use commands::{CommandName, action_label, invitation_label, read_label, write_label};
 pub use decisions::{entries, entry};
 pub use events::{
-    address, client_name, event_sentence, event_with_terms, initial_sentence, last_event_sentence,
-    last_event_text, servers,
+    event_sentence, event_with_terms, initial_sentence, last_event_sentence, last_event_text,
 };
 pub use names::{
     NO_VALUE, axis_time, client_lane, command, configuration, delivery_name, lane, message,
     message_name, outcome, payload, read_mode, read_of, response_name, role_name, value_or_nothing,
 };
+pub(crate) use outcomes::performed_action;
+pub use participants::{address, client_name, servers};
 pub use phrases::{capitalize, number_word, servers_or_count};
 pub use planned_actions::{
     action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,

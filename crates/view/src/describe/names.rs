@@ -6,7 +6,7 @@ use raftworks_sim::{
     Payload, Quorums, ReadMode, ResponseBody, Role, ServerId,
 };
 
-use super::events::address;
+use super::participants::address;
 use crate::i18n::decimal;
 use crate::t;
 

@@ -2,7 +2,7 @@
 
 use raftworks_sim::ServerId;
 
-use super::events::servers;
+use super::participants::servers;
 use crate::t;
 
 /// Maximum number of servers that are listed individually.

@@ -1,5 +1,6 @@
 //! Reports what was measured since the user's last fault or administrative action: the time
-//! without a working leader, the longest wait of a request, and the differences between the replicas.
+//! without a working leader, the longest wait of a request, and the differences between the
+//! replicas.
 
 use std::cell::RefCell;
 

@@ -1,5 +1,5 @@
-//! Words the [health check](raftworks_scenario::analysis::health_check) as a short note, which menus
-//! show beside an action.
+//! Words the [health check](raftworks_scenario::analysis::health_check) as a short note, which
+//! menus show beside an action.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::health_check::{HealthNote, QuorumKind, health_check};

@@ -47,7 +47,6 @@ pub fn newest_line(run: &Run) -> Option<String> {
     Some(t!("journal-newest", line = newest.text))
 }
 
-/// Returns `None` for a setup request, and for the second line of a two-way change to a link.
 fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
     let all = journal.lines();
     let line = all.get(index)?;
@@ -90,7 +89,6 @@ fn is_outcome(event: &SignificantEvent) -> bool {
     )
 }
 
-/// Returns whether two lines report one change to both directions of a link, at the same time.
 fn is_way_back(first: &JournalLine, second: &JournalLine) -> bool {
     match (&first.event, &second.event) {
         (

@@ -122,8 +122,8 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
     is_same.then_some((rule, example))
 }
 
-/// Returns the earliest start from which playback reaches `stop` within [`MAX_STORY_MS`]: the
-/// beginning, or else the microsecond before a scripted action. Moves the playhead of `run`.
+/// Looks for an early start from which playback reaches `stop` within [`MAX_STORY_MS`]. Moves the
+/// playhead of `run`.
 fn find_start(run: &mut Run, stop: Stop) -> Time {
     let mut starts = vec![Time(0)];
     run.seek(0);
@@ -144,7 +144,6 @@ fn find_start(run: &mut Run, stop: Stop) -> Time {
     Time(0)
 }
 
-/// Plays `run` from `start` until `stop` or for at most [`MAX_STORY_MS`].
 fn play(run: &mut Run, start: Time, stop: Stop) -> Progress {
     run.seek_time(start);
     let mut pacer = Pacer::at(run, start);

@@ -42,7 +42,6 @@ pub fn selection_caption(
     (headline.clone(), details.join(" "))
 }
 
-/// Returns the sentences about a server: its faults first, then its role, then its progress.
 fn server(world: &ScenarioWorld, host: &Host, now: Time) -> Vec<String> {
     let id = host.id();
     let faults = server_faults(world, host);

@@ -28,8 +28,8 @@ pub fn plain(text: &str) -> String {
     spans(text).into_iter().map(|(span, _)| span).collect()
 }
 
-/// Returns a part of `text` with its markers. `range` is in bytes of the [`plain`] text. A term that
-/// is split stays bold.
+/// Returns a part of `text` with its markers. `range` is in bytes of the [`plain`] text. A term
+/// that is split stays bold.
 pub fn slice(text: &str, range: Range<usize>) -> String {
     let mut part = String::new();
     let mut offset = 0;

@@ -102,8 +102,8 @@ pub fn csv(field: &str) -> Cow<'_, str> {
     Cow::Owned(format!("\"{apostrophe}{}\"", field.replace('"', "\"\"")))
 }
 
-/// Returns whether `c` is a control character other than newline and tab, a bidirectional override
-/// or isolate, or one of the two noncharacters that XML forbids.
+/// Besides control characters, this covers the bidirectional embeddings, overrides and isolates,
+/// and the two noncharacters that XML forbids.
 fn is_unprintable(c: char) -> bool {
     match c {
         '\t' | '\n' => false,

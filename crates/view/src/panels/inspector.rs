@@ -5,7 +5,9 @@ use std::borrow::Cow;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::notation::Percent;
-use raftworks_sim::{Body, Client, Command, Host, InFlightMessage, Invocation, Packet, ServerId};
+use raftworks_sim::{
+    Body, Client, Command, Entry, Host, InFlightMessage, Invocation, Packet, ServerId,
+};
 
 use crate::markup::shorten;
 use crate::selection::Selection;
@@ -45,17 +47,17 @@ pub struct InfoCard {
 /// Returns the facts about `selection`, or none if it does not exist in `world`.
 pub fn fields(world: &ScenarioWorld, selection: Selection) -> Vec<InspectorField> {
     let fields = match selection {
-        Selection::Server(id) => world.host(id).map(server),
-        Selection::Link(a, b) => link(world, a, b),
-        Selection::Message(id) => world.in_flight_message(id).map(message),
-        Selection::Client(id) => world.clients().get(id as usize).map(client),
+        Selection::Server(id) => world.host(id).map(server_fields),
+        Selection::Link(a, b) => link_fields(world, a, b),
+        Selection::Message(id) => world.in_flight_message(id).map(message_fields),
+        Selection::Client(id) => world.clients().get(id as usize).map(client_fields),
         Selection::Cluster | Selection::Nothing => None,
     };
     fields.unwrap_or_default()
 }
 
 /// Returns a server's persistent state, except what an external one does not report.
-fn server(host: &Host) -> Vec<InspectorField> {
+fn server_fields(host: &Host) -> Vec<InspectorField> {
     let node = host.node();
     let mut fields = Vec::new();
     if node.reports_status() {
@@ -107,7 +109,7 @@ fn volatile_state(host: &Host) -> Vec<InspectorField> {
     fields
 }
 
-fn link(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<InspectorField>> {
+fn link_fields(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<InspectorField>> {
     let mut fields = Vec::new();
     for (from, to) in [(a, b), (b, a)] {
         let settings = world.link(from, to)?.settings;
@@ -123,7 +125,7 @@ fn link(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<Inspector
     Some(fields)
 }
 
-fn client(client: &Client) -> Vec<InspectorField> {
+fn client_fields(client: &Client) -> Vec<InspectorField> {
     let leader = t!("panel-server", server = client.leader_hint());
     let mut fields = vec![
         field(t!("inspector-completed"), &client.completed()),
@@ -143,12 +145,12 @@ fn client(client: &Client) -> Vec<InspectorField> {
     fields
 }
 
-fn message(in_flight: &InFlightMessage) -> Vec<InspectorField> {
+fn message_fields(in_flight: &InFlightMessage) -> Vec<InspectorField> {
     let mut fields = Vec::new();
     match &in_flight.packet {
         Packet::Raft(message) => {
             fields.push(field(t!("inspector-term"), &message.term));
-            body_fields(&message.body, &mut fields);
+            push_body_fields(&mut fields, &message.body);
         }
         Packet::Request(request) => {
             fields.push(match &request.invocation {
@@ -181,7 +183,7 @@ fn message(in_flight: &InFlightMessage) -> Vec<InspectorField> {
     fields
 }
 
-fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
+fn push_body_fields(fields: &mut Vec<InspectorField>, body: &Body<Command>) {
     match body {
         Body::RequestVote { last, transfer } => {
             fields.push(field("lastLogIndex", &last.index));
@@ -201,19 +203,7 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
         } => {
             fields.push(field("prevLogIndex", &previous.index));
             fields.push(field("prevLogTerm", &previous.term));
-
-            let list: Vec<String> = entries
-                .iter()
-                .take(MAX_ENTRIES)
-                .map(|entry| describe::payload(&entry.payload))
-                .collect();
-            let description = match entries.len() {
-                0 => t!("inspector-no-entries").to_owned(),
-                1..=MAX_ENTRIES => list.join(", "),
-                count => t!("inspector-more-entries", first = list.join(", "), count),
-            };
-            fields.push(field(t!("inspector-entries"), &description));
-
+            fields.push(field(t!("inspector-entries"), &entries_text(entries)));
             fields.push(field("leaderCommit", &commit));
             fields.push(field(t!("inspector-round"), &round.0));
         }
@@ -233,12 +223,25 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             let position = t!("inspector-of-term", index = hint.index, term = hint.term);
             fields.push(field(t!("inspector-hint"), &position));
         }
-        other => extension_fields(other, fields),
+        other => push_extension_fields(fields, other),
+    }
+}
+
+fn entries_text(entries: &[Entry<Command>]) -> String {
+    let list: Vec<String> = entries
+        .iter()
+        .take(MAX_ENTRIES)
+        .map(|entry| describe::payload(&entry.payload))
+        .collect();
+    match entries.len() {
+        0 => t!("inspector-no-entries").to_owned(),
+        1..=MAX_ENTRIES => list.join(", "),
+        count => t!("inspector-more-entries", first = list.join(", "), count),
     }
 }
 
 /// Appends the fields of pre-vote, snapshot and read-index messages.
-fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
+fn push_extension_fields(fields: &mut Vec<InspectorField>, body: &Body<Command>) {
     match body {
         Body::RequestPreVote { term, last, .. } => {
             fields.push(field("nextTerm", &term));
@@ -284,7 +287,7 @@ fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             });
             fields.push(field("readIndex", &index));
         }
-        // `TimeoutNow` and `ReadIndex` show only their term. `body_fields` handles the rest.
+        // `TimeoutNow` and `ReadIndex` show only their term. `push_body_fields` handles the rest.
         _ => {}
     }
 }
@@ -392,7 +395,7 @@ mod tests {
         let mut names = std::collections::BTreeSet::new();
         for _ in 0..600 {
             run.step_forward();
-            let fields = run.world().in_flight_messages().flat_map(message);
+            let fields = run.world().in_flight_messages().flat_map(message_fields);
             names.extend(fields.map(|field| field.name));
         }
         for name in [

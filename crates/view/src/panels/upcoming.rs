@@ -7,7 +7,7 @@ use raftworks_sim::{
     Selector, ServerId, Time, UpcomingEvent, UpcomingKind,
 };
 
-use crate::describe::{self, client_name, lane, message_name};
+use crate::describe::{self, client_lane, client_name, message_name};
 use crate::i18n::{self, duration};
 use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
@@ -97,7 +97,6 @@ struct Timing {
 }
 
 impl UpcomingRow {
-    /// Creates a row that selects nothing and has no buttons.
     fn plain(key: String, kind: RowKind, text: String, timing: Timing) -> UpcomingRow {
         let Timing { now_us, at } = timing;
         UpcomingRow {
@@ -144,14 +143,11 @@ fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) 
             continue;
         }
 
-        let is_earlier =
-            |row: &UpcomingRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
+        // An action that is the very next event goes first, whatever else is due at its time.
         let index = if action.number == moment {
             0
         } else {
-            rows.iter()
-                .position(|row| !is_earlier(row))
-                .unwrap_or(rows.len())
+            first_row_from(rows, now_us, action.time)
         };
 
         let key = format!("own-{}", action.number);
@@ -167,6 +163,12 @@ fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) 
     }
 }
 
+fn first_row_from(rows: &[UpcomingRow], now_us: u64, time: Time) -> usize {
+    rows.iter()
+        .position(|row| row.in_us.is_none_or(|in_us| now_us + in_us >= time.0))
+        .unwrap_or(rows.len())
+}
+
 fn step_row(now_us: u64, upcoming: &UpcomingStep) -> UpcomingRow {
     // A repeating line with `<->` can have two pending steps, the second of which is immediate.
     let is_immediate = upcoming.step.when == Schedule::Now;
@@ -179,7 +181,6 @@ fn step_row(now_us: u64, upcoming: &UpcomingStep) -> UpcomingRow {
     UpcomingRow::plain(key, RowKind::Planned, text, timing)
 }
 
-/// Returns `None` if `world` does not have the event's server or message.
 fn event_row(world: &ScenarioWorld, now_us: u64, upcoming: &UpcomingEvent) -> Option<UpcomingRow> {
     let timing = Timing {
         now_us,
@@ -235,22 +236,22 @@ fn deadline_row(host: &Host, timing: Timing) -> UpcomingRow {
     let server = host.id();
     let node = host.node();
 
-    // A leadership transfer or a read can time out before the election or heartbeat timer fires.
-    let is_election_or_heartbeat = node.deadline() == node.timer();
-    let (text, buttons) = if node.is_external() {
-        (t!("external-timer", server), Vec::new())
-    } else if !is_election_or_heartbeat && node.transfer_target().is_some() {
-        (t!("panel-coming-transfer-timeout", server), Vec::new())
-    } else if !is_election_or_heartbeat {
-        (t!("panel-coming-read-timeout", server), Vec::new())
+    let mut buttons = Vec::new();
+    let text = if node.is_external() {
+        t!("external-timer", server)
+    } else if node.deadline() != node.timer() {
+        // A leadership transfer or a read can time out before the regular timer fires.
+        if node.transfer_target().is_some() {
+            t!("panel-coming-transfer-timeout", server)
+        } else {
+            t!("panel-coming-read-timeout", server)
+        }
     } else if node.is_leader() {
-        (t!("panel-coming-heartbeats", server), Vec::new())
+        t!("panel-coming-heartbeats", server)
     } else {
         let time_out = Action::TimeOut(Selector::Server(server));
-        (
-            t!("panel-coming-timeout", server),
-            vec![(UpcomingButton::Now, time_out)],
-        )
+        buttons.push((UpcomingButton::Now, time_out));
+        t!("panel-coming-timeout", server)
     };
 
     UpcomingRow {
@@ -310,21 +311,10 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
     let id = in_flight.id;
     let endpoint = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),
-        Address::Client(client) => lane(client.0 as usize, 0),
-    };
-    let outcome = match (in_flight.held_at, in_flight.clogged, in_flight.outcome) {
-        (Some(_), ..) => t!("panel-held"),
-        (_, true, _) => t!("panel-clogged"),
-        (_, _, DeliveryOutcome::Arrives) if is_receiver_down(world, in_flight) => {
-            t!("panel-receiver-down")
-        }
-        (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
-        (_, _, DeliveryOutcome::Lost) => t!("panel-lost"),
-        (_, _, DeliveryOutcome::Cut) => t!("panel-cut"),
-        (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
-        (_, _, DeliveryOutcome::Evicted) => t!("panel-link-full"),
+        Address::Client(client) => client_lane(client.0),
     };
 
+    let outcome = outcome_text(world, in_flight);
     let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
     let contents = contents_text(&in_flight.packet);
     t!(
@@ -334,6 +324,23 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
         contents,
         outcome
     )
+}
+
+fn outcome_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> &'static str {
+    if in_flight.held_at.is_some() {
+        return t!("panel-held");
+    }
+    if in_flight.clogged {
+        return t!("panel-clogged");
+    }
+    match in_flight.outcome {
+        DeliveryOutcome::Arrives if is_receiver_down(world, in_flight) => t!("panel-receiver-down"),
+        DeliveryOutcome::Arrives => t!("panel-arrives"),
+        DeliveryOutcome::Lost => t!("panel-lost"),
+        DeliveryOutcome::Cut => t!("panel-cut"),
+        DeliveryOutcome::Corrupt => t!("panel-corrupt"),
+        DeliveryOutcome::Evicted => t!("panel-link-full"),
+    }
 }
 
 /// Summarizes a packet's contents as a suffix for the message's name. The result may be empty.

@@ -1,4 +1,5 @@
-//! Draws a recording as an SVG for a bug report: the steps that led to the failure, and the failure.
+//! Draws a recording as an SVG for a bug report: the steps that led to the failure, and the
+//! failure.
 
 use raftworks_sim::Time;
 
@@ -113,7 +114,6 @@ impl RecordedRun {
             Some(verdict) if !caption.headline.starts_with(verdict) => {
                 format!("{text} {name}: {verdict}.")
             }
-            // There is no verdict, or the headline already starts with it.
             _ => format!("{text} ({name})"),
         }
     }

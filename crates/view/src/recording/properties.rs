@@ -214,7 +214,6 @@ impl super::RecordedRun {
     }
 }
 
-/// Groups the names of the unchecked properties, in the order of the variants of [`Reason`].
 fn group_by_reason(mut unchecked: Vec<(Reason, &'static str)>) -> Vec<UncheckedGroup> {
     unchecked.sort_by_key(|(reason, _)| *reason);
     unchecked

@@ -9,9 +9,9 @@ use raftworks_sim::{Action, Index, Selector, ServerId, Time};
 
 use crate::{i18n, t};
 
-/// The scenario. After three writes, it waits for a second leader and sends it a fourth, which fills
-/// the logs on a phone. S3 has the shortest election timeout, so that the story is the same whenever
-/// the user clicks.
+/// The scenario. After three writes, it waits for a second leader and sends it a fourth, which
+/// fills the logs on a phone. S3 has the shortest election timeout, so that the story is the same
+/// whenever the user clicks.
 pub const TEXT: &str = "title \"Crash the leader\"
 hide indexes terms
 servers 3
@@ -27,8 +27,8 @@ then at 225ms write x=3
 then when leader after 5ms write x=4 to leader
 ";
 
-/// The widths and heights at which the picture is laid out. The first that fits is scaled up, so that
-/// the picture matches the placeholder that precedes it. `static/style/loading.css` makes the
+/// The widths and heights at which the picture is laid out. The first that fits is scaled up, so
+/// that the picture matches the placeholder that precedes it. `static/style/loading.css` makes the
 /// same choice.
 pub const PICTURE_SIZES: [(f64, f64); 2] = [(720.0, 480.0), (344.0, 340.0)];
 
@@ -226,7 +226,8 @@ mod tests {
     #[test]
     fn the_story_is_true_and_told_within_six_seconds_whenever_the_user_clicks() {
         let all_writes: Vec<String> = (1..=4).map(|value| format!("x = {value}")).collect();
-        // The step does not divide the heartbeat interval, so the clicks fall on different phases of it.
+        // The step does not divide the heartbeat interval, so the clicks fall on different phases
+        // of it.
         for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
             let mut run = run();
             run.seek_time(Time(click_us));

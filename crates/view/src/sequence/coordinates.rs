@@ -97,7 +97,6 @@ impl<'a> Plot<'a> {
         visible.start..end.min(visible.end + MAX_LOOKAHEAD_EVENTS)
     }
 
-    /// Returns the summary of event `number`, if it has been simulated.
     pub(super) fn summary(&self, number: u64) -> Option<&'a EventSummary> {
         self.event_index.summaries().get(number as usize)
     }

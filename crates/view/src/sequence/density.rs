@@ -19,7 +19,7 @@ const MAX_SAMPLED_EVENTS: u64 = 150_000;
 const MAX_BAR_FRACTION: f64 = 0.62;
 const MIN_BAR_HEIGHT: f64 = 2.0;
 
-/// Minimum distance between two markers on a lane, in pixels.
+/// Minimum distance between two markers on a lane, in pixels. Violations are exempt.
 const MIN_MARK_SPACING: f64 = 3.0;
 /// Stands in for the previous marker of a lane that has none. It is well left of the diagram.
 const NO_MARK_X: f64 = -9.0;
@@ -106,8 +106,6 @@ fn draw_histograms(list: &mut DisplayList, plot: &Plot<'_>, bins: &[Bin], column
     }
 }
 
-/// Draws a marker if the event is a new leader, a violation, a crash, a restart, a cut or a heal.
-///
 /// `last_marks` holds the x coordinate of each lane's previous marker, to avoid overlaps. Its final
 /// slot is for the events that have no lane.
 fn draw_mark(

@@ -49,7 +49,8 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
 /// thin for a follower, and dashed while the server is down. It is faint during a pause.
 fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
-    // A bar ends at the next change on its lane, so `open` holds each lane's latest change until then.
+    // A bar ends at the next change on its lane, so `open` holds each lane's latest change until
+    // then.
     let mut open: Vec<Option<RoleChange>> = Vec::new();
     let end_of_window = plot.window.from + plot.window.span;
     for change in plot.event_index.role_changes().iter() {

@@ -1,10 +1,10 @@
 //! The sequence (space-time) diagram: one lane per server and client, with arrows for messages and
 //! labels for decisions, in the words of the cluster view.
 //!
-//! A [`viewport::ViewWindow`] selects the visible part of the run, and a [`Plot`] maps it to pixels. [`draw`]
-//! reads the run's event index and produces a [`DisplayList`], which can be painted on a canvas or
-//! written as SVG. If there is more than one event per pixel, it draws a histogram of activity
-//! instead of individual events.
+//! A [`viewport::ViewWindow`] selects the visible part of the run, and a [`Plot`] maps it to
+//! pixels. [`draw`] reads the run's event index and produces a [`DisplayList`], which can be
+//! painted on a canvas or written as SVG. If there is more than one event per pixel, it draws a
+//! histogram of activity instead of individual events.
 //!
 //! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
 //! - `viewport`, `coordinates`: zoom and pan, and the mapping to pixels.

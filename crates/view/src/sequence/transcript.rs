@@ -35,7 +35,8 @@ pub(super) struct Replay {
     narrator: Narrator,
     /// The events just before the cursor.
     events: VecDeque<EventWords>,
-    /// The words of the messages in flight at the cursor. They move to `events` when a message ends.
+    /// The words of the messages in flight at the cursor. They move to `events` when a message
+    /// ends.
     in_flight: Vec<(MessageId, MessageWords)>,
 }
 
@@ -94,8 +95,6 @@ impl Replay {
         self.cursor.moment() - self.events.len() as u64
     }
 
-    /// Returns whether this replays `run`, and has either kept the event `moment` or nearly
-    /// reached it.
     fn can_reach(&self, run: &Run, moment: u64) -> bool {
         let world = self.cursor.world();
         let is_same_run = Arc::ptr_eq(world.scenario(), run.scenario())

@@ -13,7 +13,8 @@ const MAX_SPAN_FACTOR: f64 = 1.15;
 /// The part of the window that needs no scrolling, as fractions of the span from the left edge.
 const LEFT_LIMIT: f64 = 0.04;
 const RIGHT_LIMIT: f64 = 0.88;
-/// Fraction of the span that is shown before a position after scrolling back to it.
+/// Fraction of the span that is shown before a position after scrolling back to it, unless the run
+/// starts later.
 const LEFT_MARGIN: f64 = 0.12;
 /// Fraction of the span that the run still fills when the window is scrolled all the way right.
 const MIN_FILLED: f64 = 0.2;

@@ -48,8 +48,8 @@ pub struct Announcer {
 }
 
 impl Announcer {
-    /// Creates an announcer that ignores the first `moment` events. A seek or a single step needs no
-    /// announcement, because the caption describes where it leads.
+    /// Creates an announcer that ignores the first `moment` events. A seek or a single step needs
+    /// no announcement, because the caption describes where it leads.
     pub fn after(moment: u64) -> Announcer {
         Announcer {
             first_event: moment,

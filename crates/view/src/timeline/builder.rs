@@ -155,8 +155,6 @@ impl TimelineBuilder {
         }
     }
 
-    /// Records a milestone if `mark` deserves a label. An election does only if the previous
-    /// milestone is of another kind.
     fn add_milestone(&mut self, mark: &RunMark, x: f64) {
         let last = self.milestones.back().map(|milestone| milestone.kind);
         let kind = match mark.kind {

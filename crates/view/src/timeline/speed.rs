@@ -49,8 +49,8 @@ impl Speed {
 
     /// Returns the initial speed for `scenario`.
     ///
-    /// An `application` compares how long Raft and a CRDT take, which needs an even clock. Its drawing
-    /// has no words or labels to wait for.
+    /// An `application` compares how long Raft and a CRDT take, which needs an even clock. Its
+    /// drawing has no words or labels to wait for.
     pub fn for_scenario(scenario: &Scenario) -> Speed {
         if scenario.cluster.application.is_none() {
             return Speed::Normal;

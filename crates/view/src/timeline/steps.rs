@@ -1,7 +1,7 @@
 //! Divides a narrated run into *steps*, through which the user moves with Back and Next.
 //!
-//! Each step ends at a *hold*: the point at which a caption appears, and which it describes. The run
-//! is deterministic, so the holds ahead of the playhead are found by simulating a copy.
+//! Each step ends at a *hold*: the point at which a caption appears, and which it describes. The
+//! run is deterministic, so the holds ahead of the playhead are found by simulating a copy.
 
 use raftworks_scenario::{MarkKind, Run, ScenarioWorld};
 

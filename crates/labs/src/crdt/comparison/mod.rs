@@ -11,6 +11,7 @@
 mod example_apps;
 mod linearizability;
 mod outcome;
+mod raft;
 mod replicas;
 mod simulation;
 

@@ -180,7 +180,6 @@ fn latency_us(request: &RequestRecord) -> Option<u64> {
     Some(request.responded_at?.0 - request.sent_at.0)
 }
 
-/// Counts the requests that were sent to `side` during the partition, with their results by `now`.
 fn count_requests(
     history: &SystemHistory,
     partition: &PartitionPeriod,

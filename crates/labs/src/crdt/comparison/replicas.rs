@@ -111,7 +111,6 @@ impl CrdtSystem {
         }
     }
 
-    /// Lets the replicas settle, and returns their final state. Its digest extends `raft_digest`.
     pub(super) fn finish(mut self, world: &ScenarioWorld, raft_digest: Digest) -> FinalState {
         let converged = self.settle(world);
         FinalState {
@@ -219,8 +218,6 @@ impl CrdtSystem {
         self.record_state(world, now, server);
     }
 
-    /// Sends the server's state to up to [`FAN_OUT`] consecutive peers, the first of which is chosen
-    /// at random, and schedules the next round.
     fn gossip(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
         let others: Vec<ServerId> = world
             .hosts()

@@ -103,7 +103,6 @@ impl Chart {
     }
 }
 
-/// Draws a horizontal grid line, with its label to the left of `start`.
 fn draw_grid_line(drawing: &mut Drawing, start: Point, end: Point, label: String) {
     drawing.line("grid", start, end);
     let at = start.offset(-10.0, 4.5);

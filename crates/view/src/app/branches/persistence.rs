@@ -68,7 +68,6 @@ fn save_branch(branch: &Branch<SavedRun>, current_run: &SavedRun) -> String {
     [metadata.finish(), encode(&link)].join("&")
 }
 
-/// Parses the line for one branch, and replays its run unless its ID is `current`.
 fn restore_branch(line: &str, current: u32, current_run: &SavedRun) -> Option<Branch<SavedRun>> {
     let pairs = pairs(line).ok()?;
     let link = decode(line).ok()?;

@@ -133,7 +133,8 @@ fn single_request(
 }
 
 /// Returns the action that keeps the user's pending request on one side of a partition, if a retry
-/// could take it to the other. That can happen to a typed `write`, but not to an [`Action::Submit`].
+/// could take it to the other. That can happen to a typed `write`, but not to an
+/// [`Action::Submit`].
 pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
     // A script may count on the retry.
     if world.has_script() {

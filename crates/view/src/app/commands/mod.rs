@@ -8,17 +8,20 @@
 //! - `global`: the commands that are always available.
 //! - `context_menu`: the commands for a selection.
 //! - `clients`: the commands that send writes and reads.
-//! - `palette`: the search over all of them.
+//! - `palette`: the list of all of them.
+//! - `query`: the search in that list.
 
 mod clients;
 mod context_menu;
 mod global;
 mod palette;
+mod query;
 
 pub use clients::{ClientButtons, client_buttons, confine_user, next_write};
 pub use context_menu::{context_commands, has_cut_links, selection_buttons};
 pub use global::{global_commands, select_global_commands, shortcuts};
-pub use palette::{SearchResults, all_commands, answer_position, matching_commands, search};
+pub use palette::all_commands;
+pub use query::{SearchResults, answer_position, matching_commands, search};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, InFlightPolicy, Rule};
 

@@ -123,14 +123,14 @@ pub async fn decode_embed_with_pauses(
     })
 }
 
-/// Parses `start`, `end` and `loop`, and checks that there is something to play.
 async fn range(
     pairs: &Pairs,
     link: Option<&ShareLink>,
     run: &mut Run,
     pause: &mut impl AsyncFnMut(),
 ) -> Result<PlaybackRange, LinkError> {
-    // The search for a caption advances `run`, so the one for `end` continues where `start` was found.
+    // The search for a caption advances `run`, so the one for `end` continues where `start` was
+    // found.
     let start = bound(pairs, "start", run, pause).await?.unwrap_or_default();
     let looping = flag(pairs, "loop").unwrap_or(false);
     let end = match bound(pairs, "end", run, pause).await? {
@@ -227,7 +227,7 @@ fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
     find(&CONTROLS, name).ok_or_else(|| bad_parameter("controls", name, expected))
 }
 
-/// Returns `None` if the parameter is absent. An empty or unknown value counts as true.
+/// An empty or unknown value counts as true.
 fn flag(pairs: &Pairs, name: &str) -> Option<bool> {
     value(pairs, name).map(|text| !matches!(text, "0" | "false" | "no"))
 }

@@ -17,15 +17,22 @@
 
 mod embed;
 pub mod errors;
+mod navigation;
+mod parameters;
 
 use std::fmt;
 use std::sync::Arc;
 
 pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
-use form_urlencoded::{Serializer, parse};
+use form_urlencoded::Serializer;
+pub use navigation::{
+    PRESENTATION_SUFFIX, from_start, is_presentation, names_only_a_tab, recording,
+    requests_autoplay, rule, step, tab, with_tab,
+};
+pub use parameters::{Pairs, pairs, query, shorten, value};
+use parameters::{bad_parameter, number};
 use raftworks_scenario::{ParseError, Run, RunAction, Scenario, parse_run_action};
 
-use crate::app::state::Tab;
 use crate::scenarios;
 
 /// The format version that [`encode`] writes.
@@ -45,7 +52,6 @@ const MAX_MOMENT: u64 = 2_000_000;
 const DIGEST_LEN: usize = 16;
 /// Maximum playhead time in a link: ten hours.
 const MAX_TIME_US: u64 = 36_000_000_000;
-const MAX_QUOTED_CHARS: usize = 60;
 
 /// The origin of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -257,12 +263,25 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
         seed: number(&pairs, "seed", u64::MAX)?.unwrap_or(scenario.seed),
         moment: number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0),
         time_us: number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0),
-        actions: actions(&pairs)?,
-        provenance: provenance(&pairs)?,
+        actions: decode_actions(&pairs)?,
+        provenance: decode_provenance(&pairs)?,
     })
 }
 
-fn actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
+fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
+    if let Some(text) = value(pairs, "text") {
+        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        return Ok((ScenarioSource::Text(text.to_owned()), scenario));
+    }
+
+    let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
+    let file = scenarios::find(key)
+        .ok_or_else(|| bad_parameter("scenario", key, ExpectedValue::Scenario))?;
+    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
+    Ok((ScenarioSource::BuiltIn(file.key), scenario))
+}
+
+fn decode_actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
     let mut actions: Vec<RunAction> = Vec::new();
     for (_, text) in pairs.iter().filter(|(name, _)| name == "do") {
         if actions.len() >= MAX_ACTIONS {
@@ -282,7 +301,7 @@ fn actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
     Ok(actions)
 }
 
-fn provenance(pairs: &Pairs) -> Result<Option<Provenance>, LinkError> {
+fn decode_provenance(pairs: &Pairs) -> Result<Option<Provenance>, LinkError> {
     let Some(engine) = value(pairs, "engine") else {
         return Ok(None);
     };
@@ -297,137 +316,6 @@ fn provenance(pairs: &Pairs) -> Result<Option<Provenance>, LinkError> {
     }
 }
 
-/// Returns the tab that the fragment's `tab` parameter names, if any. `labs` lists the known labs.
-pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
-    let pairs = pairs(fragment).ok()?;
-    Tab::from_key(value(&pairs, "tab")?, labs)
-}
-
-/// Returns the recording that the fragment names, if any.
-pub fn recording(fragment: &str) -> Option<String> {
-    value(&pairs(fragment).ok()?, RECORDING_PARAMETER).map(shorten)
-}
-
-/// Returns the rule that the fragment asks *Break it* to disable, if it names one that exists.
-pub fn rule(fragment: &str) -> Option<raftworks_sim::Rule> {
-    raftworks_sim::Rule::find(value(&pairs(fragment).ok()?, "rule")?)
-}
-
-/// Returns the one-based number of the caption at which the fragment opens its run, if it has one.
-pub fn step(fragment: &str) -> Option<u64> {
-    number(&pairs(fragment).ok()?, "step", MAX_MOMENT).ok()?
-}
-
-/// Returns whether the fragment requests that playback start immediately.
-pub fn requests_autoplay(fragment: &str) -> bool {
-    pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
-}
-
-/// Fragment suffix that enables presentation mode.
-pub const PRESENTATION_SUFFIX: &str = "&present=1";
-
-/// Returns whether the fragment enables presentation mode.
-pub fn is_presentation(fragment: &str) -> bool {
-    pairs(fragment).is_ok_and(|pairs| value(&pairs, "present") == Some("1"))
-}
-
-/// Returns a fragment that plays the linked run from the start in `tab`.
-///
-/// In the *Learn* tab the recorded actions are dropped, because the chapter asks the user to
-/// perform them.
-pub fn from_start(tab: Tab, link: ShareLink) -> String {
-    let is_course = tab == Tab::Learn;
-    let rewound = ShareLink {
-        moment: 0,
-        time_us: 0,
-        actions: if is_course { Vec::new() } else { link.actions },
-        provenance: None,
-        ..link
-    };
-    with_tab(tab, "play=1", &encode(&rewound))
-}
-
-/// Returns whether the fragment names a tab but no run. Such a link switches tabs and keeps the
-/// current run.
-pub fn names_only_a_tab(fragment: &str, labs: &[Tab]) -> bool {
-    let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
-    let has_no_run = |pairs: Pairs| !pairs.iter().any(names_run);
-    tab(fragment, labs).is_some() && pairs(fragment).is_ok_and(has_no_run)
-}
-
-/// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
-/// omitted.
-pub fn with_tab(tab: Tab, lab_query: &str, encoded_link: &str) -> String {
-    let parts = [&["tab=", tab.key()].concat(), lab_query, encoded_link];
-    let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
-    parts.join("&")
-}
-
-/// The decoded parameters of a URL, as names and values.
-pub type Pairs = Vec<(String, String)>;
-
-/// Decodes a query string or a fragment of at most [`MAX_BYTES`].
-pub fn pairs(text: &str) -> Result<Pairs, LinkError> {
-    if text.len() > MAX_BYTES {
-        return Err(LinkError::TooLong { bytes: text.len() });
-    }
-    Ok(parse(text.as_bytes()).into_owned().collect())
-}
-
-/// Returns the value of the first parameter with this name.
-pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
-    pairs
-        .iter()
-        .find(|(other, _)| other == name)
-        .map(|(_, value)| value.as_str())
-}
-
-fn number(pairs: &Pairs, name: &str, max: u64) -> Result<Option<u64>, LinkError> {
-    let Some(text) = value(pairs, name) else {
-        return Ok(None);
-    };
-    match text.parse::<u64>() {
-        Ok(number) if number <= max => Ok(Some(number)),
-        _ => Err(bad_parameter(
-            name,
-            text,
-            ExpectedValue::NumberBetween(0, max),
-        )),
-    }
-}
-
-/// Parses the scenario in `text` or, without that parameter, the one that `scenario` names.
-fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
-    if let Some(text) = value(pairs, "text") {
-        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
-        return Ok((ScenarioSource::Text(text.to_owned()), scenario));
-    }
-
-    let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
-    let file = scenarios::find(key)
-        .ok_or_else(|| bad_parameter("scenario", key, ExpectedValue::Scenario))?;
-    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
-    Ok((ScenarioSource::BuiltIn(file.key), scenario))
-}
-
-fn bad_parameter(name: &str, found: &str, expected: ExpectedValue) -> LinkError {
-    LinkError::BadParameter {
-        name: name.to_owned(),
-        found: shorten(found),
-        expected,
-    }
-}
-
-/// Encodes parameters as a query string.
-pub fn query(pairs: &[(&str, String)]) -> String {
-    Serializer::new(String::new()).extend_pairs(pairs).finish()
-}
-
-/// Truncates the part of a link that an error message quotes.
-pub fn shorten(text: &str) -> String {
-    text.chars().take(MAX_QUOTED_CHARS).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -435,6 +323,7 @@ mod tests {
     use raftworks_sim::Time;
 
     use super::*;
+    use crate::app::state::Tab;
 
     fn error_message(fragment: &str) -> String {
         decode(fragment).expect_err(fragment).to_string()

@@ -13,7 +13,8 @@ const SMALL_FONT_SIZE: f64 = 15.0;
 const SMALL_LINE_HEIGHT: f64 = 21.0;
 /// Line height of the first sentence, relative to its font size.
 const HEADLINE_SPACING: f64 = 1.25;
-/// Estimated width of a character, relative to the font size, in the first sentence and in the rest.
+/// Estimated width of a character, relative to the font size, in the first sentence and in the
+/// rest.
 const HEADLINE_CHAR_WIDTH: f64 = 0.54;
 const SMALL_CHAR_WIDTH: f64 = 0.5;
 /// Sum of the left and the right margin, of the first sentence and of the rest.
@@ -41,7 +42,8 @@ fn split_headline(text: &str, viewport: Viewport) -> (&str, &str) {
     (first, rest)
 }
 
-/// Returns the product of font size and number of characters that fills a line of the first sentence.
+/// Returns the product of font size and number of characters that fills a line of the first
+/// sentence.
 fn headline_capacity(viewport: Viewport) -> f64 {
     (viewport.width - HEADLINE_MARGINS) / HEADLINE_CHAR_WIDTH
 }

@@ -1,10 +1,11 @@
 //! Renders part of a run as a self-contained SVG that is animated by CSS alone.
 //!
-//! The run is played by the same pacer as in the playground. Each distinct piece of markup is written
-//! once, with keyframes that make it visible at the right times and move it. A time range of zero
-//! length produces a still image.
+//! The run is played by the same pacer as in the playground. Each distinct piece of markup is
+//! written once, with keyframes that make it visible at the right times and move it. A time range
+//! of zero length produces a still image.
 
 mod captions;
+mod css;
 mod recorder;
 mod scene;
 mod sprite;
@@ -53,8 +54,8 @@ impl RecordOptions {
         self.from < self.until
     }
 
-    /// Returns the caption to show. Animations reduce long captions to their first sentence, because
-    /// waiting for them to be read would stall playback.
+    /// Returns the caption to show. Animations reduce long captions to their first sentence,
+    /// because waiting for them to be read would stall playback.
     fn caption(&self, world: &ScenarioWorld) -> Option<String> {
         let text = emphasis::plain(&world.caption()?.text);
         if self.has_captions && self.is_animated() && text.chars().count() > MAX_CAPTION_CHARS {

@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use raftworks_scenario::Run;
 
+use super::css::AnimationSheet;
 use super::scene::Scene;
-use super::sprite::{AnimationSheet, Keyframe, Sprite};
+use super::sprite::{Keyframe, Sprite};
 use super::{Animation, ImageSubject, MAX_FRAMES, MAX_MINUTES, RecordOptions, captions};
 use crate::cluster::{DisplayOptions, Pose, SvgPart};
 use crate::markup::escape;
@@ -20,7 +21,8 @@ const SELECTION_CLASS: &str = "class=\"mark\"";
 
 /// An animation in progress.
 pub(super) struct Recorder {
-    /// Each change of the caption so far, of which the last is on screen. `None` removes the caption.
+    /// Each change of the caption so far, of which the last is on screen. `None` removes the
+    /// caption.
     captions: Vec<Option<String>>,
     /// Number of lines reserved for the small print of captions.
     small_lines: usize,
@@ -55,7 +57,6 @@ impl Recorder {
         }
     }
 
-    /// Sets the caption for the frames that are recorded from now on.
     pub(super) fn set_caption(&mut self, caption: Option<String>) {
         self.captions.push(caption);
     }
@@ -176,7 +177,8 @@ impl Recorder {
         let duration_ms = self.duration_ms;
 
         // Choose the frame to show where nothing moves. The last one is the most informative, but a
-        // cluster without captions is a placeholder, and the playground takes over at its first frame.
+        // cluster without captions is a placeholder, and the playground takes over at its first
+        // frame.
         let is_placeholder =
             self.options.subject == ImageSubject::Cluster && !self.options.has_captions;
         let still_ms = if is_placeholder {

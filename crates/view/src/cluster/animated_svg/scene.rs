@@ -132,7 +132,6 @@ impl Sequence {
         }
     }
 
-    /// Returns the markup of the diagram, which is empty if the run cannot be plotted.
     fn draw(run: &Run, window: ViewWindow, size: (f64, f64)) -> String {
         let Some(plot) = Plot::new(run, window, size) else {
             return String::new();

@@ -3,6 +3,7 @@
 
 use std::fmt::Write as _;
 
+use super::css::{AnimationSheet, FrameWriter, HIDDEN};
 use crate::cluster::translate;
 use crate::markup::number::{Fixed, tenths};
 use crate::markup::svg::Point;
@@ -12,9 +13,6 @@ const TOLERANCE_PX: f64 = 1.0;
 /// The same tolerance for an opacity and for a dash offset, which both range from 0 to 1.
 const OPACITY_TOLERANCE: f64 = 0.02;
 const DASH_TOLERANCE: f64 = 0.01;
-
-const VISIBLE: &str = "visibility:visible";
-const HIDDEN: &str = "visibility:hidden";
 
 /// A piece of markup with its visibility intervals and its motion.
 pub(super) struct Sprite {
@@ -76,7 +74,6 @@ impl Sprite {
         self.visible_ms.last().map_or(0.0, |(_, until)| *until)
     }
 
-    /// Makes the sprite visible during an interval, which extends the last one if they touch.
     pub(super) fn show(&mut self, (from, until): (f64, f64)) {
         match self.visible_ms.last_mut() {
             Some((_, end)) if *end >= from => *end = until,
@@ -86,27 +83,32 @@ impl Sprite {
 
     /// Adds a keyframe, and drops the previous one if linear interpolation reproduces it.
     pub(super) fn add_keyframe(&mut self, at_ms: f64, keyframe: Keyframe) {
-        let visible_since = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
-        if let [.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice()
-            && *before_ms >= visible_since
-            && *last_ms > *before_ms
-            && at_ms > *last_ms
-        {
-            // The three keyframes form two segments. Each, when extended, must reach the far end of the
-            // other. Interpolating the middle keyframe would miss a change of speed in a short one.
-            let fraction = (last_ms - before_ms) / (at_ms - before_ms);
-            if before.lerp(*last, 1.0 / fraction).is_close_to(keyframe)
-                && keyframe
-                    .lerp(*last, 1.0 / (1.0 - fraction))
-                    .is_close_to(*before)
-            {
-                self.keyframes.pop();
-            }
+        if self.is_last_keyframe_redundant(at_ms, keyframe) {
+            self.keyframes.pop();
         }
-
         if self.keyframes.last() != Some(&(at_ms, keyframe)) {
             self.keyframes.push((at_ms, keyframe));
         }
+    }
+
+    fn is_last_keyframe_redundant(&self, next_ms: f64, next: Keyframe) -> bool {
+        let &[.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice() else {
+            return false;
+        };
+
+        // Interpolation spans neither a time in which the sprite is hidden, nor a jump.
+        let visible_since = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
+        let is_continuous = before_ms >= visible_since && last_ms > before_ms && next_ms > last_ms;
+        if !is_continuous {
+            return false;
+        }
+
+        // The three keyframes form two segments. Each, when extended, must reach the far end of the
+        // other. Interpolating the middle keyframe would miss a change of speed in a short one.
+        let fraction = (last_ms - before_ms) / (next_ms - before_ms);
+        let forward = before.lerp(last, 1.0 / fraction);
+        let backward = next.lerp(last, 1.0 / (1.0 - fraction));
+        forward.is_close_to(next) && backward.is_close_to(before)
     }
 
     /// Appends the sprite's SVG to `out` and its animation to `sheet`. A stationary sprite needs no
@@ -130,7 +132,7 @@ impl Sprite {
                 out.push_str(" visibility=\"hidden\"");
             }
             let frames = self.frames(sheet.duration_ms, is_in_still, is_moving);
-            let rule = sheet.rule(frames, is_moving);
+            let rule = sheet.find_or_add_rule(frames, is_moving);
             rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
         } else {
             rest.to_owned()
@@ -237,7 +239,8 @@ impl Keyframe {
         }
     }
 
-    /// Formats the keyframe as CSS declarations. A sprite that ever `fades` needs its opacity in all.
+    /// Formats the keyframe as CSS declarations. A sprite that ever `fades` needs its opacity in
+    /// all.
     fn declaration(self, fades: bool) -> String {
         match self {
             Keyframe::At(at, opacity) => {
@@ -250,123 +253,5 @@ impl Keyframe {
             }
             Keyframe::DashOffset(offset) => format!("stroke-dashoffset:{}", Fixed(offset, 3)),
         }
-    }
-}
-
-/// A builder for the body of one `@keyframes` rule.
-struct FrameWriter {
-    text: String,
-    duration_ms: f64,
-    /// The offset of the last frame, in percent. Negative before the first.
-    last_percent: f64,
-}
-
-impl FrameWriter {
-    fn new(duration_ms: f64) -> FrameWriter {
-        FrameWriter {
-            text: String::new(),
-            duration_ms,
-            last_percent: -1.0,
-        }
-    }
-
-    fn push(&mut self, at_ms: f64, declarations: &[&str]) {
-        // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
-        let percent = (at_ms / self.duration_ms * 100.0)
-            .max(self.last_percent + 0.01)
-            .min(100.0);
-        let _ = write!(
-            self.text,
-            "{}%{{{}}}",
-            Fixed(percent, 2),
-            declarations.join(";")
-        );
-        self.last_percent = percent;
-    }
-
-    /// Adds the frames for one visible interval. `motion` has the time and the declarations of each
-    /// keyframe in it.
-    fn push_interval(&mut self, from_ms: f64, until_ms: f64, motion: &[(f64, String)]) {
-        let final_visibility = if until_ms < self.duration_ms {
-            HIDDEN
-        } else {
-            VISIBLE
-        };
-        let [(_, first), between @ .., (_, last)] = motion else {
-            self.push(from_ms, &[VISIBLE]);
-            self.push(until_ms, &[final_visibility]);
-            return;
-        };
-
-        // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until now.
-        if from_ms > 0.0 {
-            self.push(from_ms, &[HIDDEN]);
-        }
-
-        self.push(from_ms, &[VISIBLE, first]);
-        for (at_ms, declarations) in between {
-            self.push(*at_ms, &[declarations]);
-        }
-        self.push(until_ms, &[final_visibility, last]);
-    }
-}
-
-/// The CSS animation rules of a recording. Sprites with identical keyframes share a rule.
-pub(super) struct AnimationSheet {
-    name: &'static str,
-    duration_ms: f64,
-    /// The time of the frame for reduced motion, and for renderers that do not animate.
-    still_ms: f64,
-    /// The keyframes and timing-function declaration of each rule.
-    rules: Vec<(String, &'static str)>,
-}
-
-impl AnimationSheet {
-    pub(super) fn new(name: &'static str, duration_ms: f64, still_ms: f64) -> AnimationSheet {
-        AnimationSheet {
-            name,
-            duration_ms,
-            still_ms,
-            rules: Vec::new(),
-        }
-    }
-
-    /// Returns the number of the rule with these `frames`, and adds the rule if it is new.
-    fn rule(&mut self, frames: String, is_interpolated: bool) -> usize {
-        let timing = if is_interpolated {
-            ";animation-timing-function:linear"
-        } else {
-            ""
-        };
-        let existing = self.rules.iter().position(|(rule, _)| *rule == frames);
-        existing.unwrap_or_else(|| {
-            self.rules.push((frames, timing));
-            self.rules.len() - 1
-        })
-    }
-
-    /// Renders the style sheet. Under `prefers-reduced-motion`, the animation is paused at
-    /// the still frame.
-    pub(super) fn into_css(self) -> String {
-        if self.rules.is_empty() {
-            return String::new();
-        }
-
-        let name = self.name;
-        let seconds = Fixed(self.duration_ms / 1_000.0, 2);
-        let mut text = format!(":where(.animation *){{animation:{seconds}s step-end infinite}}\n");
-        for (rule, (frames, timing)) in self.rules.iter().enumerate() {
-            let _ = writeln!(
-                text,
-                "@keyframes {name}{rule}{{{frames}}}.{name}{rule}{{animation-name:{name}{rule}{timing}}}"
-            );
-        }
-
-        let _ = writeln!(
-            text,
-            "@media (prefers-reduced-motion:reduce){{.animation *{{animation-play-state:paused;animation-delay:-{}s}}}}",
-            Fixed(self.still_ms / 1_000.0, 2)
-        );
-        text
     }
 }

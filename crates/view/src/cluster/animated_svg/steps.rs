@@ -9,8 +9,8 @@ use crate::timeline::{Pacer, Progress, Stop, reading_ms};
 
 /// The simulated time that is animated before each step, in microseconds.
 const LEAD_IN_US: u64 = 10_000;
-/// The pause at a step for each word of its caption, in milliseconds. It is short, so that the viewer
-/// soon reaches the last step.
+/// The pause at a step for each word of its caption, in milliseconds. It is short, so that the
+/// viewer soon reaches the last step.
 const MS_PER_WORD: f64 = 200.0;
 /// Maximum number of events that are animated before each step, which bounds the size of the file.
 const MAX_LEAD_IN_EVENTS: u64 = 100;
@@ -71,7 +71,6 @@ fn lead_in(recorder: &mut Recorder, run: &mut Run, moment: u64) {
     let time = run.world_at(moment).now();
     let start = Time(time.0.saturating_sub(LEAD_IN_US));
 
-    // Skip to the start of the lead-in, which is limited both in events and in time.
     run.seek(run.moment().max(moment.saturating_sub(MAX_LEAD_IN_EVENTS)));
     while run.moment() < moment && run.next_event_by(start).is_some() {}
 

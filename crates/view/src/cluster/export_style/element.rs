@@ -124,7 +124,6 @@ impl<'a> Element<'a> {
         Some(result + value)
     }
 
-    /// Returns the value of a CSS variable, as declared for this element or the nearest ancestor.
     fn variable<'e>(&'e self, name: &str, ancestors: &'e [Element<'_>]) -> Option<&'e String> {
         self.variables.get(name).or_else(|| {
             ancestors

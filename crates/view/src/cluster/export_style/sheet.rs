@@ -17,7 +17,8 @@ impl<'a> Sheet<'a> {
         let mut sheet = Sheet { rules: Vec::new() };
         sheet.add_rules(css);
 
-        // Layers can be ignored: in `cluster.css`, a rule that overrides a variable is more specific.
+        // Layers can be ignored: in `cluster.css`, a rule that overrides a variable is more
+        // specific.
         sheet
             .rules
             .sort_by_key(|(selector, _)| selector.specificity());

@@ -5,20 +5,17 @@
 //! messages that are already in flight. The requests of a broadcast thus set out from different
 //! distances, and nothing has to be resolved frame by frame.
 
-use raftworks_scenario::Details;
-use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, Tampering};
+use raftworks_sim::{DeliveryOutcome, InFlightMessage};
 
+use super::forms::{dot, is_injected, wordings};
 use crate::cluster::Viewport;
-use crate::cluster::cells::{Cell, CellState, CellStyle};
 use crate::cluster::context::Context;
 use crate::cluster::geometry::{RoundedBox, Route, Span, point};
 use crate::cluster::layout::{CardOwner, Layout, TWO_LINE_HEIGHT};
 use crate::cluster::links::{blocked_route, one_way_bar};
-use crate::cluster::message::{Contents, MessageShape};
+use crate::cluster::message::MessageShape;
 use crate::controls::is_cut;
-use crate::describe::{MessageWords, WordsKind};
 use crate::markup::svg::Point;
-use crate::t;
 use crate::timeline::ShownMessage;
 
 /// The fractions of its free way that a message may leave out at each end.
@@ -29,17 +26,43 @@ const MAX_TOTAL_TRIM: f64 = 0.8;
 const SAMPLES: u32 = 8;
 /// The cost of leaving out the whole way, in pixels of overlap.
 const TRIM_COST: f64 = 12.0;
+/// The weight of an overlap at the start. Playback slows down while the sender's decision is shown,
+/// so a message spends much of its screen time there.
+const START_WEIGHT: f64 = 4.0;
 /// The cost above which words are too covered to be read.
 const MAX_COST: f64 = 30.0;
-/// The length of a link on which words have room to travel, in font sizes.
-const MIN_WAY: f64 = 6.0;
+
+/// The length of a link on which words have room to travel, in ems (multiples of the font size).
+const MIN_WAY_EMS: f64 = 6.0;
+/// The distance that a message should be able to move. If it cannot, a narrower form is tried.
+const MIN_TRAVEL_EMS: f64 = 2.0;
 /// The most messages with words in a ring.
 const MAX_WORDED_IN_RING: usize = 3;
+/// The share of the network's width above which a narrower form is tried. Wide messages would cover
+/// each other where several meet at one server.
+const MAX_WIDTH_SHARE: f64 = 0.34;
+/// The same share for up to [`SMALL_CLUSTER`] servers.
+const MAX_WIDTH_SHARE_IF_SMALL: f64 = 0.55;
+const SMALL_CLUSTER: usize = 3;
+
+/// The bend of a detour, in widths of the message, and the greatest width that counts for it.
+const DETOUR_BEND: f64 = 1.4;
+const MAX_DETOUR_WIDTH_EMS: f64 = 4.0;
+/// The amount by which a turn to the right along a wall may be cut short.
+const REACH_SLACK_EMS: f64 = 1.5;
+
+// The room that a message tries to leave around itself, in pixels.
+const EDGE_MARGIN: f64 = 2.0;
+const END_CLEARANCE: f64 = 2.0;
+const WORDS_CLEARANCE: f64 = 1.5;
+const WALL_CLEARANCE: f64 = 3.0;
+const TURN_CLEARANCE: f64 = 3.5;
+const BAR_RADIUS: f64 = 4.0;
 
 /// The form and the way of a message.
 ///
-/// `visible`, `span` and `body` are derived from `shape` and `route`. After either of those changes,
-/// [`Course::fit`] must compute them again.
+/// `visible`, `span` and `body` are derived from `shape` and `route`. After either of those
+/// changes, [`Course::fit`] must compute them again.
 #[derive(Clone)]
 pub(in crate::cluster) struct Course {
     pub(in crate::cluster) shape: MessageShape,
@@ -54,7 +77,8 @@ pub(in crate::cluster) struct Course {
     ends: [RoundedBox; 2],
     /// Whether the message will be dropped because its link is cut.
     is_cut: bool,
-    /// Whether the receiver is down. The message then goes all the way, to be lost at the right place.
+    /// Whether the receiver is down. The message then goes all the way, to be lost at the right
+    /// place.
     is_futile: bool,
     /// The position on the route at which a cut has its bar.
     bar: f64,
@@ -78,7 +102,7 @@ impl Course {
         let is_blocked_one_way = servers
             .is_some_and(|(from, to)| is_cut(cx.world, from, to) && !is_cut(cx.world, to, from));
         let is_card_beside_server =
-            servers.is_none() && from_row == to_row && from.gap(to) < MIN_WAY * layout.font;
+            servers.is_none() && from_row == to_row && from.gap(to) < MIN_WAY_EMS * layout.font;
 
         let mut route = layout.route(from.center, to.center);
         let mut bar = 0.5;
@@ -137,18 +161,7 @@ impl Course {
 
         // A message that would ride on another, as a duplicate does, passes beside it.
         if cost > MAX_COST && !self.is_cut && others.iter().any(|other| other.ends == self.ends) {
-            for side in [1.4, -1.4] {
-                let mut detour = course.clone();
-                let bend = side * course.body.width.min(4.0 * cx.layout.font);
-                detour.route = self.route.bent(bend);
-                let detour_cost = detour.fit(cx, others);
-
-                let right = detour.route.at(0.5).x + detour.body.width / 2.0;
-                if detour_cost < cost && right <= cx.layout.status_left {
-                    course = detour;
-                    cost = detour_cost;
-                }
-            }
+            (course, cost) = self.best_detour(cx, course, cost, others);
         }
 
         // Where messages pile up (in a ring, as small cells, or at a cut), one whose words would be
@@ -158,16 +171,37 @@ impl Course {
         (cost <= MAX_COST || !is_dispensable).then_some(course)
     }
 
+    fn best_detour(
+        &self,
+        cx: &Context<'_>,
+        mut best: Course,
+        mut best_cost: f64,
+        others: &[&Course],
+    ) -> (Course, f64) {
+        for side in [DETOUR_BEND, -DETOUR_BEND] {
+            let mut detour = best.clone();
+            let bend = side * best.body.width.min(MAX_DETOUR_WIDTH_EMS * cx.layout.font);
+            detour.route = self.route.bent(bend);
+            let cost = detour.fit(cx, others);
+
+            let right = detour.route.at(0.5).x + detour.body.width / 2.0;
+            if cost < best_cost && right <= cx.layout.status_left {
+                best = detour;
+                best_cost = cost;
+            }
+        }
+        (best, best_cost)
+    }
+
     /// Returns the most explicit form of a message that has room to travel.
     fn fitting_shape(&self, cx: &Context<'_>, shown: &ShownMessage<'_>) -> Option<MessageShape> {
         let layout = cx.layout;
         let route = self.route;
 
-        // Wide messages would cover each other where several meet at one server.
-        let share = if cx.world.hosts().len() <= 3 {
-            0.55
+        let share = if cx.world.hosts().len() <= SMALL_CLUSTER {
+            MAX_WIDTH_SHARE_IF_SMALL
         } else {
-            0.34
+            MAX_WIDTH_SHARE
         };
 
         // If no wording fits, the last and narrowest one remains.
@@ -182,7 +216,10 @@ impl Course {
             let middle = body.at(route.at(start.midpoint(end)));
             let is_clear = middle.center.x + body.width / 2.0 <= layout.status_left
                 && layout.obstacles().all(|other| middle.gap(other) >= 0.0);
-            if is_clear && way >= 2.0 * layout.font && body.width <= share * layout.status_left {
+            if is_clear
+                && way >= MIN_TRAVEL_EMS * layout.font
+                && body.width <= share * layout.status_left
+            {
                 break;
             }
         }
@@ -195,9 +232,11 @@ impl Course {
     /// Sends the message into the wall at a flat angle, if its sender is too close to the wall for
     /// the direct way.
     fn turn_along_wall(&mut self, layout: &Layout) {
-        let Some(row) = self.wall.filter(|_| self.is_cut && layout.ring.is_none()) else {
+        let Some(row) = self.wall else { return };
+        if !self.is_cut || layout.ring.is_some() {
             return;
-        };
+        }
+
         let body = self.shape.body();
         let hits_wall_at = barrier(layout, self.route, body, self.wall, self.bar);
         let leaves_sender_at = self.route.free_span(body, self.ends).start;
@@ -208,15 +247,15 @@ impl Course {
         // Head to the right, unless the logs leave too little room there.
         let from = self.ends[0].center;
         let reach = self.ends[0].width / 2.0 + body.width + layout.font;
-        let right = (from.x + reach).min(layout.status_left - 2.0);
-        let x = if right - from.x >= reach - 1.5 * layout.font {
+        let right = (from.x + reach).min(layout.status_left - EDGE_MARGIN);
+        let x = if right - from.x >= reach - REACH_SLACK_EMS * layout.font {
             right
         } else {
             from.x - reach
         };
 
         let wall_y = layout.wall(row)[0].y;
-        let clearance = (body.height / 2.0 + 3.5).min(layout.pitch / 2.0);
+        let clearance = (body.height / 2.0 + TURN_CLEARANCE).min(layout.pitch / 2.0);
         let y = wall_y - (wall_y - from.y).signum() * clearance;
         let end = point(x - (x - from.x).signum() * body.width / 2.0, y);
         self.route = Route::straight(from, end);
@@ -227,7 +266,9 @@ impl Course {
         self.body = self.shape.body();
         self.visible = self.route.free_span(RoundedBox::default(), self.ends);
 
-        let Span { start, end } = self.route.free_span(self.body.grown(2.0), self.ends);
+        let Span { start, end } = self
+            .route
+            .free_span(self.body.grown(END_CLEARANCE), self.ends);
         let free = if self.is_cut {
             let end = barrier(cx.layout, self.route, self.body, self.wall, self.bar);
             Span::new(start.min(end), end)
@@ -301,11 +342,9 @@ impl Course {
         for step in 0..=SAMPLES {
             let progress = f64::from(step) / f64::from(SAMPLES);
             let time_us = self.sent_us + progress * (self.arrives_us - self.sent_us);
-            let area = self.area_on(span, progress).grown(1.5);
+            let area = self.area_on(span, progress).grown(WORDS_CLEARANCE);
 
-            // Playback slows down while the sender's decision is shown, so a message spends much of
-            // its screen time at the start.
-            let weight = if step == 0 { 4.0 } else { 1.0 };
+            let weight = if step == 0 { START_WEIGHT } else { 1.0 };
             let messages = others.iter().filter_map(|other| other.words_at(time_us));
             for other in messages.chain(layout.obstacles()) {
                 sum += weight * (-area.gap(other)).max(0.0);
@@ -341,23 +380,15 @@ impl Course {
         span.at(progress.min(1.0))
     }
 
-    /// Returns the box of the message at this `progress`, kept clear of the left edge of the picture.
     pub(in crate::cluster) fn area(&self, progress: f64) -> RoundedBox {
         self.area_on(self.span, progress)
     }
 
     fn area_on(&self, span: Span, progress: f64) -> RoundedBox {
         let mut at = self.route.at(self.place_on(span, progress));
-        at.x = at.x.max(self.body.width / 2.0 + 2.0);
+        at.x = at.x.max(self.body.width / 2.0 + EDGE_MARGIN);
         self.body.at(at)
     }
-}
-
-/// Returns whether the attacker has sent `message`, rather than only altered it.
-fn is_injected(message: &InFlightMessage) -> bool {
-    message
-        .tampering
-        .is_some_and(|tampering| tampering != Tampering::Altered)
 }
 
 /// Returns the box and the row from which a message sets out. The attacker sends in another's name.
@@ -373,7 +404,7 @@ fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usi
 }
 
 fn bent_inward(layout: &Layout, route: Route) -> Route {
-    let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY * layout.font));
+    let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY_EMS * layout.font));
     let offset = |route: Route| (route.at(0.5).y - layout.height / 2.0).abs();
     if offset(one) < offset(other) {
         one
@@ -385,7 +416,7 @@ fn bent_inward(layout: &Layout, route: Route) -> Route {
 /// Returns the position at which `body` runs into the wall above a row, or else a cut's `bar`.
 fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>, bar: f64) -> f64 {
     let Some(row) = wall else {
-        let cut = RoundedBox::disc(route.at(bar), 4.0);
+        let cut = RoundedBox::disc(route.at(bar), BAR_RADIUS);
         let to_bar = route.section(0.0, bar);
         return bar * to_bar.search(&|at| body.at(at).gap(cut) <= 0.0);
     };
@@ -400,70 +431,5 @@ fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>,
     };
 
     let side = depth(route.at(0.0)).signum();
-    route.search(&|at| side * depth(at) <= body.height / 2.0 + 3.0)
-}
-
-/// Returns the form of a message without its words.
-fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
-    let words = shown.words;
-    let contents = match words.kind {
-        WordsKind::Load if shown.message.packet.entry_range().is_some() => Contents::Dot,
-        WordsKind::HeartbeatReply | WordsKind::Load | WordsKind::LoadReply => Contents::SmallDot,
-        _ => Contents::Dot,
-    };
-    MessageShape {
-        contents,
-        tone: words.tone,
-        color: cx.color(words.term),
-        font: cx.layout.font,
-    }
-}
-
-/// Returns the ways to show a message with words, from the widest to the narrowest.
-fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
-    let words = shown.words;
-    if !words.entries.is_empty() {
-        return cell_wordings(cx, words);
-    }
-
-    let mut texts = vec![words.text.to_string(), words.short_text.to_string()];
-    if let Address::Server(server) = shown.message.id.from
-        && is_injected(shown.message)
-    {
-        texts.insert(0, t!("drawing-posing-as", words = words.text, server));
-    }
-    texts.into_iter().map(Contents::Words).collect()
-}
-
-/// Returns the ways to show the entries of a message, each with one cell fewer than the last.
-fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
-    let layout = cx.layout;
-    let has_two_lines = cx.shows(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT;
-    let height_ems = if has_two_lines { 2.4 } else { 1.7 };
-    let style = CellStyle {
-        width: 3.2 * layout.font,
-        height: height_ems * layout.font,
-        details: cx.cell_details(),
-    };
-
-    let mut entries: Vec<_> = words.entries.iter().collect();
-    let mut wordings = Vec::new();
-    while !entries.is_empty() {
-        let cells = entries.iter().map(|entry| Cell {
-            term: entry.term,
-            text: entry.text.clone(),
-            is_noop: entry.is_noop,
-            state: CellState::Open,
-        });
-        wordings.push(Contents::Cells {
-            cells: cells.collect(),
-            style,
-            more: words.entry_count - entries.len() as u64,
-        });
-
-        // Main entries are the last to go. Once only they are left, the first goes.
-        let dropped = entries.iter().position(|entry| !entry.is_main).unwrap_or(0);
-        entries.remove(dropped);
-    }
-    wordings
+    route.search(&|at| side * depth(at) <= body.height / 2.0 + WALL_CLEARANCE)
 }

@@ -1,6 +1,7 @@
 //! Keeps track of the messages in the picture, and draws each with its arrow.
 
 mod course;
+mod forms;
 
 use std::rc::Rc;
 
@@ -49,7 +50,8 @@ pub(super) struct Flight {
     words: MessageWords,
 }
 
-/// Returns the flights of the messages to draw, in the pacer's order. Those in `known` keep their way.
+/// Returns the flights of the messages to draw, in the pacer's order. Those in `known` keep their
+/// way.
 pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
     let messages: Vec<ShownMessage<'_>> = cx.pacer.messages().collect();
 

@@ -17,7 +17,7 @@ enum Move {
     Write,
     /// Waits for a second.
     Wait,
-    /// Waits until a write is stored but not committed.
+    /// Waits for 25 ms, which is meant to leave a write stored but not committed.
     Blink,
 }
 

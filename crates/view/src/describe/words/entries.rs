@@ -75,8 +75,8 @@ fn command_text(command: &Command) -> String {
 
 /// Returns whether the simulator made up `command` to fill a scenario's initial log.
 ///
-/// A filler has sequence number 0 and sets `x` to `<index>.<term>`. The sequence number alone is not
-/// enough, because a forged command also has 0.
+/// A filler has sequence number 0 and sets `x` to `<index>.<term>`. The sequence number alone is
+/// not enough, because a forged command also has 0.
 pub(crate) fn is_filler(entry: &Entry<Command>, command: &Command) -> bool {
     command.sequence() == 0 && command_text(command) == format!("x={}.{}", entry.index, entry.term)
 }
@@ -195,8 +195,7 @@ impl Change {
     }
 }
 
-/// Returns the configuration that `entry` replaces, from the first server whose log contains
-/// the entry. Returns `None` if that configuration is compacted away or too far back.
+/// Returns the configuration that `entry` replaces, if it can still be found.
 fn configuration_before(world: &ScenarioWorld, entry: &Entry<Command>) -> Option<Configuration> {
     let node = world
         .hosts()

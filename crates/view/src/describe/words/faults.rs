@@ -12,7 +12,6 @@ use crate::t;
 
 type Words = (LabelKind, &'static str);
 
-/// Returns the label for a fault, a recovery or a rejected attack at the server.
 pub(super) fn label(step: &Step<'_>) -> Option<Label> {
     let (kind, text) = event_words(step).or_else(|| process_words(step))?;
     Some(step.label(kind, text))

@@ -97,8 +97,8 @@ impl WordsKind {
     }
 }
 
-/// A label's subject. If a server does several things in one event, the kind that is declared
-/// last here is shown.
+/// A label's subject. If a server does several things in one event, a kind that is declared later
+/// here takes precedence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LabelKind {
     /// A server takes or sends a snapshot.

@@ -47,6 +47,19 @@ impl MessageWords {
         self.short_text = text.into();
         self
     }
+
+    fn mark_tampered(&mut self, tampering: Tampering) {
+        let how = match tampering {
+            Tampering::Forged => t!("says-forged"),
+            Tampering::Altered => t!("says-altered"),
+            Tampering::Replayed | Tampering::Redirected => t!("says-replayed"),
+        };
+        self.kind = Kind::Attack;
+        self.text = t!("says-tampered", how, text = self.text).into();
+        self.short_text = how.into();
+        // Cells would take the place of the warning.
+        self.entries.clear();
+    }
 }
 
 pub(super) fn words(
@@ -68,27 +81,22 @@ pub(super) fn words(
     words.term = message.packet.term();
 
     if let Some(tampering) = message.tampering {
-        let how = match tampering {
-            Tampering::Forged => t!("says-forged"),
-            Tampering::Altered => t!("says-altered"),
-            Tampering::Replayed | Tampering::Redirected => t!("says-replayed"),
-        };
-        words.kind = Kind::Attack;
-        words.text = t!("says-tampered", how, text = words.text).into();
-        words.short_text = how.into();
-        // Cells would take the place of the warning.
-        words.entries.clear();
+        words.mark_tampered(tampering);
     }
 
-    let needed = match words.kind {
-        Kind::Heartbeat | Kind::HeartbeatReply => Details::NETWORK | Details::HEARTBEATS,
-        Kind::Announcement => Details::NETWORK | Details::ROLES,
-        _ => Details::NETWORK,
-    };
-    if !world.details().contains(needed) {
+    if !world.details().contains(required_details(words.kind)) {
         words.kind = Kind::Hidden;
     }
     words
+}
+
+/// Returns the details that a scenario must show for a message of this kind to be visible.
+fn required_details(kind: Kind) -> Details {
+    match kind {
+        Kind::Heartbeat | Kind::HeartbeatReply => Details::NETWORK | Details::HEARTBEATS,
+        Kind::Announcement => Details::NETWORK | Details::ROLES,
+        _ => Details::NETWORK,
+    }
 }
 
 /// Returns the words of a request or, if `kind` is a reply, of an agreement.
@@ -293,12 +301,10 @@ impl<'a> Exchange<'a> {
         }
 
         let candidate = self.to.node();
-        let is_deciding = (candidate.role(), candidate.term())
-            == (Role::Candidate, self.message.id.term)
-            && candidate
-                .configuration()
-                .is_quorum(|voter| self.has_voted_for_receiver(voter));
-        let kind = if is_deciding {
+        let is_campaigning =
+            candidate.role() == Role::Candidate && candidate.term() == self.message.id.term;
+        let has_voted = |voter| self.has_voted_for_receiver(voter);
+        let kind = if is_campaigning && candidate.configuration().is_quorum(has_voted) {
             Kind::DecidingVote
         } else {
             Kind::VoteReply
@@ -311,12 +317,12 @@ impl<'a> Exchange<'a> {
     fn has_voted_for_receiver(&self, voter: ServerId) -> bool {
         let vote = (self.message.id.term, Some(self.to.id()));
         let node = self.world.host(voter).map(Host::node);
-        node.is_some_and(|node| (node.term(), node.voted_for()) == vote)
-            || self
-                .to
-                .node()
-                .votes()
-                .any(|counted| counted == (voter, true))
+        if node.is_some_and(|node| (node.term(), node.voted_for()) == vote) {
+            return true;
+        }
+
+        let candidate = self.to.node();
+        candidate.votes().any(|counted| counted == (voter, true))
     }
 
     fn append(&self, entries: &[Entry<Command>], round: Round) -> MessageWords {
@@ -333,8 +339,8 @@ impl<'a> Exchange<'a> {
         }
     }
 
-    /// Returns the words on another implementation's `AppendEntries`, whose adapter reports only the
-    /// indexes of the entries. They get no cells, because a faulty sender may have sent other
+    /// Returns the words on another implementation's `AppendEntries`, whose adapter reports only
+    /// the indexes of the entries. They get no cells, because a faulty sender may have sent other
     /// entries than those in its log.
     fn external_append(&self) -> MessageWords {
         let Some((first, last)) = self.message.packet.entry_range() else {
@@ -410,7 +416,8 @@ impl<'a> Exchange<'a> {
         }
     }
 
-    /// Returns the index that `other` acknowledges, if it is ahead of this message on the same link.
+    /// Returns the index that `other` acknowledges, if it is ahead of this message on the same
+    /// link.
     fn acknowledged_earlier(&self, other: &InFlightMessage) -> Option<Index> {
         let id = self.message.id;
         if (other.id.from, other.id.to, other.id.term) == (id.from, id.to, id.term)
@@ -451,7 +458,8 @@ impl<'a> Exchange<'a> {
         }
     }
 
-    /// Returns the interest in the sender's entries `first..=last`, which is high if they are unknown.
+    /// Returns the interest in the sender's entries `first..=last`, which is high if they are
+    /// unknown.
     fn interest_in(&self, first: Index, last: Index) -> Interest {
         let entry = main_entry(self.world, self.from.node().log(), first, last);
         entry.map_or(Interest::Content, |entry| Interest::of(self.world, entry))
@@ -510,8 +518,9 @@ fn entry_words(world: &ScenarioWorld, entries: &[Entry<Command>]) -> MessageWord
         .collect();
 
     let names: Vec<&str> = cells.iter().map(|cell| cell.text.as_str()).collect();
+    let names_every_entry = names.len() == count && !names.contains(&"");
     let text = match &cells[..] {
-        _ if names.len() == count && !names.contains(&"") => names.join(", "),
+        _ if names_every_entry => names.join(", "),
         [cell] if count == 1 => range_text(world, cell.index, cell.index),
         _ => t!("says-entries", count),
     };

@@ -21,8 +21,8 @@ pub(super) struct Refusal {
     reply_term: Term,
     reply_kind: MessageKind,
     reason: Reason,
-    /// Set if the refusal concerns only generated load or a hidden no-op. It then gets no label, and
-    /// its reply is shown as this kind of routine message.
+    /// The kind of routine message that the reply is shown as, if the refusal concerns only
+    /// generated load or a hidden no-op.
     pub(super) routine: Option<WordsKind>,
 }
 

@@ -127,8 +127,6 @@ fn holders(step: &Step<'_>, index: Index) -> Vec<ServerId> {
     holders
 }
 
-/// Returns the label of a server that has removed the entries `first..=last`, unless the cluster
-/// view showed none of them.
 pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<Label> {
     let log = step.host.node().log();
     let mut removed = Vec::new();

@@ -147,8 +147,8 @@ pub(super) fn client_label(world: &ScenarioWorld) -> Option<Label> {
     if let EventKind::Delivered { message, packet } = &event.kind
         && let (Address::Client(client), Some(Packet::Response(response))) = (message.to, packet)
     {
-        // Requests that have a home server may overlap. The client's card in the cluster view counts
-        // them, so a result gets no label while one of them is still pending.
+        // Requests that have a home server may overlap. The client's card in the cluster view
+        // counts them, so a result gets no label while one of them is still pending.
         let pending = world.clients().get(client.0 as usize)?.in_flight();
         if pending.iter().any(|request| request.home().is_some()) {
             return None;

@@ -1,7 +1,7 @@
 //! Finds the assumptions of Raft that a run has broken, such as that disks keep their data.
 //!
-//! Without them, a property can be violated although every server acts correctly. They are listed as
-//! things that happened. Whether one of them caused the violation is not examined.
+//! Without them, a property can be violated although every server acts correctly. They are listed
+//! as things that happened. Whether one of them caused the violation is not examined.
 
 use std::mem::discriminant;
 

@@ -9,8 +9,10 @@
 mod assumptions;
 mod decisive;
 mod failure;
+mod marks;
 mod observation;
 mod recorded;
+mod relevance;
 mod stall;
 mod steps;
 mod text;
@@ -21,10 +23,11 @@ pub(crate) use failure::most_serious;
 pub use failure::worst_violation;
 use raftworks_check::{Violation, ViolationDetail};
 use raftworks_scenario::{Run, Scenario};
-use raftworks_sim::{Event, EventKind, MessageKind, Note, Rule, ServerId, Term};
+use raftworks_sim::{Event, Rule, ServerId};
 pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
-use steps::{KeyEvent, LaterRepair, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, ViolationFocus};
+use relevance::ViolationFocus;
+use steps::{KeyEvent, LaterRepair, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair};
 use text::{disabled_rule_text, property_objection, rule_objection, to_sentence};
 
 use crate::cluster::CauseArrow;
@@ -160,26 +163,12 @@ pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
 /// Builds the counterexample for `violation`, whose event `run` has just executed.
 fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     let assumptions = broken_assumptions(run, violation.event);
-    let first = run.latest().violations().first().unwrap_or(violation);
-
     let cause = find_cause(run, violation, &assumptions);
-    let (decisive_event, max_steps) = match cause {
-        Some(Cause::BrokenRule { event, .. } | Cause::Lie { event }) => {
-            (event, MAX_STEPS_WITH_CULPRIT)
-        }
-        None => (first.event, MAX_STEPS),
-    };
-    let focus = ViolationFocus::new(&violation.detail);
-    let events = steps::key_events(run, &focus, decisive_event, violation.event, max_steps);
+    let (events, blame) = events_and_blame(run, violation, cause);
 
-    let blame = match (cause, find_event(&events, decisive_event)) {
-        (Some(Cause::BrokenRule { rule, .. }), _) => Blame::rule(&events, decisive_event, rule),
-        (Some(Cause::Lie { .. }), Some(lie)) => Blame::lie(lie),
-        _ => Blame::first_violation(decisive_event, first),
-    };
-    let mut steps = steps(&events, Some(&blame));
+    let mut steps = describe_steps(&events, Some(&blame));
     if let Some(last) = events.last() {
-        describe_failure(&mut steps, &last.event, &violation.detail);
+        put_failure_last(&mut steps, &last.event, &violation.detail);
     }
 
     let headline = text::headline(&violation.detail);
@@ -195,7 +184,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         format!("{observation} {explanation}")
     };
 
-    let violators = servers_to_highlight(&violation.detail);
+    let violators = marks::servers_to_highlight(&violation.detail);
     Counterexample {
         headline,
         details,
@@ -205,7 +194,39 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         assumptions,
         steps,
-        highlights: highlights(&events, &blame, &violators),
+        highlights: marks::highlights(&events, &blame, &violators),
+    }
+}
+
+fn events_and_blame(
+    run: &Run,
+    violation: &Violation,
+    cause: Option<Cause>,
+) -> (Vec<KeyEvent>, Blame) {
+    let first = run.latest().violations().first().unwrap_or(violation);
+    let focus = ViolationFocus::new(&violation.detail);
+    let select = |decisive_event, max_steps| {
+        steps::key_events(run, &focus, decisive_event, violation.event, max_steps)
+    };
+
+    match cause {
+        Some(Cause::BrokenRule { rule, event }) => {
+            let events = select(event, MAX_STEPS_WITH_CULPRIT);
+            let blame = Blame::rule(&events, event, rule);
+            (events, blame)
+        }
+        Some(Cause::Lie { event }) => {
+            let events = select(event, MAX_STEPS_WITH_CULPRIT);
+            let blame = match find_event(&events, event) {
+                Some(lie) => Blame::lie(lie),
+                None => Blame::first_violation(event, first),
+            };
+            (events, blame)
+        }
+        None => {
+            let events = select(first.event, MAX_STEPS);
+            (events, Blame::first_violation(first.event, first))
+        }
     }
 }
 
@@ -289,7 +310,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
     );
 
     let blame = Blame::rule(&events, decisive_event, rule);
-    let mut steps = steps(&events, Some(&blame));
+    let mut steps = describe_steps(&events, Some(&blame));
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stall-persists").clone_into(&mut last.sentence);
     }
@@ -301,7 +322,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         property: t!("counterexample-no-progress").to_owned(),
         assumptions: broken_assumptions(run, last_scenario_event(run)?),
         steps,
-        highlights: highlights(&events, &blame, &[]),
+        highlights: marks::highlights(&events, &blame, &[]),
     })
 }
 
@@ -327,14 +348,14 @@ fn find_event(events: &[KeyEvent], number: u64) -> Option<&KeyEvent> {
         .find(|key_event| key_event.event.number == number)
 }
 
-fn steps(events: &[KeyEvent], blame: Option<&Blame>) -> Vec<CounterexampleStep> {
+fn describe_steps(events: &[KeyEvent], blame: Option<&Blame>) -> Vec<CounterexampleStep> {
     events
         .iter()
-        .map(|key_event| step(key_event, blame))
+        .map(|key_event| describe_step(key_event, blame))
         .collect()
 }
 
-fn step(key_event: &KeyEvent, blame: Option<&Blame>) -> CounterexampleStep {
+fn describe_step(key_event: &KeyEvent, blame: Option<&Blame>) -> CounterexampleStep {
     let event = &key_event.event;
     let (mut sentence, objection) = match blame {
         Some(blame) if blame.event == event.number => {
@@ -363,7 +384,7 @@ fn step(key_event: &KeyEvent, blame: Option<&Blame>) -> CounterexampleStep {
 
 /// Describes the failure in the last step, for failures that the event's own caption does not
 /// reveal. If the last step is the decisive one, appends a separate step for the same event.
-fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: &ViolationDetail) {
+fn put_failure_last(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: &ViolationDetail) {
     let description = match detail {
         ViolationDetail::TwoLeaders { second, term, .. } => {
             t!("counterexample-second-leader", server = second, term)
@@ -386,119 +407,6 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
             objection: None,
         }),
     }
-}
-
-/// Returns the servers on which the violation is visible, each with its label.
-fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
-    match *detail {
-        ViolationDetail::TwoLeaders { first, second, .. } => [first, second]
-            .map(|leader| (leader, t!("counterexample-leader").to_owned()))
-            .to_vec(),
-        ViolationDetail::LeaderLacks { leader, index, .. } => {
-            vec![(leader, t!("counterexample-lacks", index))]
-        }
-        ViolationDetail::AppliedDifferently { server, index } => {
-            vec![(server, t!("counterexample-other-entry", index))]
-        }
-        _ => Vec::new(),
-    }
-}
-
-/// Returns the marks for the failure, which is the last of `events`, and for the decisive event.
-///
-/// `violators` are marked at the failure. The culprit is marked at the decisive event, and at the
-/// failure only if it still has the same term and role.
-fn highlights(
-    events: &[KeyEvent],
-    blame: &Blame,
-    violators: &[(ServerId, String)],
-) -> Vec<(u64, Highlights)> {
-    let decisive = find_event(events, blame.event);
-    let culprit = blame.culprit.as_ref();
-    let faulty_event = culprit.map(|_| blame.event);
-
-    let at = |shown: &KeyEvent, violators: &[(ServerId, String)]| {
-        let still_applies = |(id, _): &&(ServerId, String)| {
-            decisive.is_some_and(|decisive| decisive.server_state(*id) == shown.server_state(*id))
-                && violators.iter().all(|(other, _)| other != id)
-        };
-        let servers = violators.iter().chain(culprit.filter(still_applies));
-        let highlights = Highlights {
-            servers: servers.cloned().collect(),
-            arrows: arrows(events, faulty_event, shown),
-        };
-        (shown.event.number, highlights)
-    };
-
-    let failure = events.last().map(|last| at(last, violators));
-    failure
-        .into_iter()
-        .chain(decisive.map(|decisive| at(decisive, &[])))
-        .collect()
-}
-
-/// Returns arrows for the votes granted in `events` and for the message delivered in the event
-/// that broke a rule, as far as they describe the state after the event `shown`.
-fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> Vec<CauseArrow> {
-    let mut votes: Vec<(ServerId, Term)> = Vec::new();
-    let mut arrows: Vec<CauseArrow> = Vec::new();
-    for key_event in events
-        .iter()
-        .filter(|key_event| key_event.event.number <= shown.event.number)
-    {
-        let is_unchanged = |id| key_event.server_state(id) == shown.server_state(id);
-        let is_faulty = Some(key_event.event.number) == faulty_event;
-
-        if let Some((voter, candidate, term)) = granted_vote(&key_event.event) {
-            let is_second_vote = votes.contains(&(voter, term));
-            votes.push((voter, term));
-
-            let label = if is_second_vote {
-                t!("counterexample-second-vote")
-            } else {
-                t!("counterexample-vote")
-            };
-            // A vote is outdated once its candidate is in another term.
-            let is_current = shown
-                .server_state(candidate)
-                .is_some_and(|(shown_term, _)| shown_term == term);
-            if is_current {
-                arrows.push(CauseArrow {
-                    from: voter,
-                    to: candidate,
-                    label: label.to_owned(),
-                    is_faulty: is_faulty || is_second_vote,
-                });
-            }
-        } else if is_faulty
-            && let EventKind::Delivered { message, .. } = &key_event.event.kind
-            && let Some((from, to)) = message.servers()
-            && is_unchanged(from)
-            && is_unchanged(to)
-        {
-            let label = match message.kind {
-                MessageKind::RequestVoteReply => t!("counterexample-vote"),
-                other => describe::message_name(other),
-            };
-            // This arrow replaces those drawn earlier between the same servers.
-            arrows.retain(|other| (other.from, other.to) != (from, to));
-            arrows.push(CauseArrow {
-                from,
-                to,
-                label: label.to_owned(),
-                is_faulty: true,
-            });
-        }
-    }
-    arrows
-}
-
-/// Returns the voter, the candidate and the term of the vote that `event` granted, if any.
-fn granted_vote(event: &Event) -> Option<(ServerId, ServerId, Term)> {
-    event.notes.iter().find_map(|(voter, note)| match *note {
-        Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
-        _ => None,
-    })
 }
 
 #[cfg(test)]

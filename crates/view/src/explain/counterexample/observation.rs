@@ -67,8 +67,6 @@ fn entry_text(world: &ScenarioWorld, server: ServerId, index: Index) -> Option<S
     Some(t!("counterexample-entry", value, term = entry.term))
 }
 
-/// Describes the read that has just returned and the client's previous write, if they contradict
-/// each other.
 fn impossible_read(world: &ScenarioWorld, client: ClientId) -> Option<String> {
     let (request, _) = world.clients().get(client.0 as usize)?.last_completed()?;
     let history = world.history();

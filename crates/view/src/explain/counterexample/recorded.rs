@@ -9,9 +9,11 @@ use raftworks_scenario::Run;
 use raftworks_scenario::recording::ReportedFailure;
 use raftworks_sim::{Event, EventKind, Note, ServerId};
 
-use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
+use super::marks::servers_to_highlight;
+use super::relevance::ViolationFocus;
+use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS};
 use super::text::{headline, to_sentence};
-use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
+use super::{Counterexample, CounterexampleStep, Highlights, describe_steps};
 use crate::cluster::CauseArrow;
 use crate::t;
 
@@ -88,7 +90,7 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         .min(last);
     let events = steps::key_events(run, &focus, first, last, MAX_STEPS);
 
-    let mut steps = super::steps(&events, None);
+    let mut steps = describe_steps(&events, None);
     for (step, key_event) in steps.iter_mut().zip(&events) {
         mark_violations(step, &key_event.event, run.latest().violations());
     }
@@ -114,7 +116,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
         Some(last) => steps::key_events(run, &ViolationFocus::default(), last, last, MAX_STEPS),
         None => Vec::new(),
     };
-    let mut steps = super::steps(&events, None);
+    let mut steps = describe_steps(&events, None);
     if let Some(step) = steps.last_mut() {
         step.objection = Some(t!("recording-reported-step").to_owned());
     }

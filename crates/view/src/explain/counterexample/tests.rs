@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raftworks_scenario::Scenario;
-use raftworks_sim::{Action, Setting, Time};
+use raftworks_sim::{Action, MessageKind, Setting, Time};
 
 use super::*;
 use crate::run_of;

@@ -79,7 +79,7 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     })
 }
 
-/// Looks for a pattern in the sorted `links`. Without one, it only counts the pairs of servers.
+/// `links` must be sorted.
 fn route(members: &[ServerId], links: &[DirectedLink]) -> Route {
     let has = |link| links.binary_search(&link).is_ok();
     let select = |keep: &dyn Fn(ServerId) -> bool| -> Vec<ServerId> {

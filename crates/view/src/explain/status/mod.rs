@@ -1,8 +1,8 @@
 //! Summarizes the cluster's status in a few sentences.
 //!
 //! Each sentence states the current state, or arithmetic on it, and is rendered from a typed
-//! [`Claim`]. None predicts anything. The test `crates/view/tests/claims` checks each kind of claim against
-//! an independent oracle, at random moments of fuzzed runs.
+//! [`Claim`]. None predicts anything. The test `crates/view/tests/claims` checks each kind of claim
+//! against an independent oracle, at random moments of fuzzed runs.
 //!
 //! - `claim`: the statements, and their text.
 //! - `faults`: the statements about faults.

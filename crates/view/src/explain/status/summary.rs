@@ -48,7 +48,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     claims.push(cluster.leadership());
 
     let headline = claims[0].text();
-    let reason = reason(&cluster, &fault_claims, arithmetic.as_ref());
+    let reason = reason_text(&cluster, &fault_claims, arithmetic.as_ref());
 
     claims.extend(fault_claims);
     // `active_faults` lists disabled rules last.
@@ -74,7 +74,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     }
 }
 
-fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -> String {
+fn reason_text(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -> String {
     if let Some(arithmetic) = arithmetic
         && (faults.is_empty() || is_obstacle(arithmetic))
     {
@@ -82,13 +82,17 @@ fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -
     }
 
     if faults.len() <= MAX_REASON_CLAIMS {
-        let mut rivals = cluster.other_leaders();
-        rivals.retain(|claim| matches!(claim, Claim::OtherLeader(..)));
-        let claims = faults.iter().chain(&rivals).take(MAX_REASON_CLAIMS);
+        let mut other_leaders = cluster.other_leaders();
+        other_leaders.retain(|claim| matches!(claim, Claim::OtherLeader(..)));
+        let claims = faults.iter().chain(&other_leaders).take(MAX_REASON_CLAIMS);
         return i18n::join(claims.map(Claim::text), " ");
     }
 
-    // Name one fault, preferably the leader's, and count the others.
+    many_faults_text(cluster, faults)
+}
+
+/// Names one fault, preferably the leader's, and counts the others. `faults` must not be empty.
+fn many_faults_text(cluster: &Cluster<'_>, faults: &[Claim]) -> String {
     let strikes_leader = |fault: &&Claim| match (fault, cluster.leader) {
         (Claim::Servers(_, servers), Some(leader)) => servers.contains(&leader.id()),
         _ => false,
@@ -176,7 +180,7 @@ impl<'a> Cluster<'a> {
             return false;
         };
         let analysis = QuorumAnalysis::new(self.world);
-        running(self.world).any(|host| {
+        running_hosts(self.world).any(|host| {
             host.node().term() > leader.node().term()
                 && self.configuration.is_voter(host.id())
                 && analysis.can_contribute(leader.id(), host.id(), Contribution::Store)
@@ -236,7 +240,6 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Counts the voters that are running, unless the count would mislead.
     fn running_voters(&self, voters: &[ServerId], needed: usize) -> Option<Claim> {
         let running = voters
             .iter()
@@ -291,7 +294,7 @@ impl<'a> Cluster<'a> {
     /// reconfiguration has left behind.
     fn other_leaders(&self) -> Vec<Claim> {
         let mut claims = Vec::new();
-        for host in running(self.world).filter(|host| host.is_leader()) {
+        for host in running_hosts(self.world).filter(|host| host.is_leader()) {
             let id = host.id();
             let locks_out = |other: &&Host| {
                 other
@@ -300,7 +303,7 @@ impl<'a> Cluster<'a> {
                     .locked_out()
                     .any(|excluded| excluded == id)
             };
-            if let Some(other) = running(self.world).find(locks_out) {
+            if let Some(other) = running_hosts(self.world).find(locks_out) {
                 claims.push(Claim::LockedOutLeader(id, other.id()));
             } else if self.leader.is_some_and(|leader| leader.id() != id) {
                 claims.push(Claim::OtherLeader(id, host.node().term()));
@@ -311,7 +314,7 @@ impl<'a> Cluster<'a> {
 
     /// Names a leader that has stopped, if every running member still follows it.
     fn unnoticed_failure(&self) -> Option<Claim> {
-        let mut believed = running(self.world)
+        let mut believed = running_hosts(self.world)
             .filter(|host| self.configuration.contains(host.id()))
             .map(|host| host.node().leader());
         let leader = believed.next()??;
@@ -322,8 +325,10 @@ impl<'a> Cluster<'a> {
     }
 
     fn rivals(&self) -> Option<Claim> {
-        let term = running(self.world).map(|host| host.node().term()).max()?;
-        let rivals: Vec<ServerId> = running(self.world)
+        let term = running_hosts(self.world)
+            .map(|host| host.node().term())
+            .max()?;
+        let rivals: Vec<ServerId> = running_hosts(self.world)
             .filter(|host| host.node().role() == Role::Candidate && host.node().term() == term)
             .map(Host::id)
             .collect();
@@ -334,7 +339,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn voters_that_may_not_campaign(&self) -> Option<Claim> {
-        let ids: Vec<ServerId> = running(self.world)
+        let ids: Vec<ServerId> = running_hosts(self.world)
             .filter(|host| self.configuration.is_voter(host.id()))
             .filter(|host| !host.node().config().campaigns)
             .map(Host::id)
@@ -363,7 +368,7 @@ impl<'a> Cluster<'a> {
     }
 }
 
-fn running(world: &ScenarioWorld) -> impl Iterator<Item = &Host> {
+fn running_hosts(world: &ScenarioWorld) -> impl Iterator<Item = &Host> {
     world.hosts().iter().filter(|host| host.is_running())
 }
 

@@ -4,48 +4,28 @@
 //! Each client has a lane, and each operation is a bar from its invocation to its response. A dot
 //! on the bar marks the linearization point, at which the operation took effect.
 
+mod draw;
+mod linearization;
+
+use linearization::{applied_commands, linearization_point};
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{LinearizabilityResult, OperationRecord};
 use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{CommandResult, Index, Invocation, ResponseBody, Time};
+use raftworks_sim::{CommandResult, Invocation, ResponseBody};
 
 use crate::describe::{client_name, outcome};
 use crate::i18n::time;
-use crate::markup::svg::Point;
-use crate::selection::Selection;
-use crate::sequence::Highlight;
-use crate::sequence::axis::{AXIS_HEIGHT, draw_axis, draw_playhead};
-use crate::sequence::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
+use crate::sequence::axis::AXIS_HEIGHT;
 use crate::sequence::viewport::ViewWindow;
 use crate::{describe, t};
 
-/// Height of a bar, and of the line that contains it, in pixels.
-const BAR_HEIGHT: f64 = 20.0;
+/// Height of a line of bars, in pixels.
 const LINE_HEIGHT: f64 = 27.0;
 /// Space for a lane's label, and padding below its last line, in pixels.
 const LANE_HEADER_HEIGHT: f64 = 17.0;
 const LANE_PADDING: f64 = 5.0;
 /// Maximum number of lines in a lane. Further concurrent operations share the last line.
 const MAX_LINES: usize = 8;
-/// Approximate width of a character, in pixels.
-const CHAR_WIDTH: f64 = 6.6;
-
-/// Offset of a label from the left edge of its lane or bar, in pixels.
-const LABEL_INDENT: f64 = 6.0;
-/// Space that a bar needs beside its label, in pixels.
-const LABEL_PADDING: f64 = 14.0;
-/// Distance to a label's baseline from the top of a lane, and from the middle of a bar, in pixels.
-const LANE_LABEL_BASELINE: f64 = 13.0;
-const BAR_LABEL_BASELINE: f64 = 4.0;
-
-const MIN_BAR_WIDTH: f64 = 2.0;
-/// Distance beyond the diagram's edges at which bars are cut off, in pixels.
-const OVERHANG: f64 = 20.0;
-/// Length of the dashes after an abandoned operation, in pixels.
-const TRAIL_LENGTH: f64 = 60.0;
-/// Radius of a linearization point, and the distance by which its tick exceeds the bar, in pixels.
-const POINT_RADIUS: f64 = 4.2;
-const TICK_OVERHANG: f64 = 3.0;
 /// Weight of vertical distance relative to horizontal distance in hit testing.
 const VERTICAL_WEIGHT: f64 = 4.0;
 
@@ -103,7 +83,7 @@ struct Lane {
     height: f64,
 }
 
-/// A row of bars in a lane. A client's concurrent operations go on separate lines.
+/// A row of bars in a lane. Concurrent operations go on separate lines, up to [`MAX_LINES`].
 #[derive(Clone, Copy)]
 struct Line {
     busy_until_us: u64,
@@ -111,16 +91,6 @@ struct Line {
     last_column: Option<i64>,
 }
 
-/// The log index of a command that took effect, and the time at which it did.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Applied {
-    index: Index,
-    time_us: u64,
-}
-
-/// Occupies the first of `lines` that is free at `from_us`, and returns its index. If none is
-/// free, adds a line, or shares the last once there are [`MAX_LINES`]. An operation without an end
-/// lasts indefinitely.
 fn occupy_line(lines: &mut Vec<Line>, from_us: u64, to_us: Option<u64>) -> usize {
     let free = lines.iter().position(|line| line.busy_until_us <= from_us);
     let index = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
@@ -135,7 +105,7 @@ fn occupy_line(lines: &mut Vec<Line>, from_us: u64, to_us: Option<u64>) -> usize
     index
 }
 
-fn status(record: &OperationRecord) -> BarStatus {
+fn bar_status(record: &OperationRecord) -> BarStatus {
     match &record.status {
         OperationStatus::Pending => BarStatus::Pending,
         OperationStatus::Abandoned { .. } => BarStatus::Unknown,
@@ -145,43 +115,6 @@ fn status(record: &OperationRecord) -> BarStatus {
             _ => BarStatus::Succeeded,
         },
     }
-}
-
-/// Returns the log index and time of each command that took effect, in log order.
-fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<Applied> {
-    let mut effects: Vec<_> = records
-        .filter_map(|record| record.effect.as_ref())
-        .map(|effect| Applied {
-            index: effect.index,
-            time_us: effect.at.time.0,
-        })
-        .collect();
-    effects.sort_unstable();
-    effects
-}
-
-/// Returns the time of an operation's linearization point.
-///
-/// For a command, this is when its entry was first applied. For a read that bypasses the log, it is
-/// the earliest time during the read at which the returned value was current.
-fn linearization_point(effects: &[Applied], record: &OperationRecord) -> Option<u64> {
-    if let Some(effect) = &record.effect {
-        return Some(effect.at.time.0);
-    }
-
-    let OperationStatus::Completed { at, index, .. } = &record.status else {
-        return None;
-    };
-    if !matches!(record.invocation, Invocation::Read { .. }) {
-        return None;
-    }
-
-    // Find the last command that the server had applied when it served the read.
-    let before = effects.partition_point(|effect| effect.index <= *index);
-    let applied_us = before
-        .checked_sub(1)
-        .map_or(0, |position| effects[position].time_us);
-    Some(applied_us.max(record.invoked.time.0).min(at.time.0))
 }
 
 impl HistoryDiagram {
@@ -199,7 +132,7 @@ impl HistoryDiagram {
         };
         let mut lanes: Vec<Vec<Line>> = vec![Vec::new(); clients];
         let us_per_px = to_us.saturating_sub(from_us).max(1) as f64 / width.max(1.0);
-        let violating = violating(world);
+        let violating = violating_operations(world);
 
         for record in world.history().records() {
             let invoked_us = record.invoked.time.0;
@@ -231,7 +164,7 @@ impl HistoryDiagram {
                 from_us: invoked_us,
                 to_us: ended_us,
                 linearized_at_us: None,
-                status: status(record),
+                status: bar_status(record),
                 is_read: is_read(&record.invocation),
                 violating: is_violating,
                 label: record.invocation.to_string(),
@@ -248,10 +181,10 @@ impl HistoryDiagram {
     fn find_linearization_points(&mut self, world: &ScenarioWorld, to_us: u64) {
         let history = world.history();
         let records = history.records();
-        let effects = effects(records.take_while(|record| record.invoked.time.0 <= to_us));
+        let applied = applied_commands(records.take_while(|record| record.invoked.time.0 <= to_us));
         for bar in &mut self.bars {
             let record = history.get(bar.number);
-            bar.linearized_at_us = record.and_then(|record| linearization_point(&effects, record));
+            bar.linearized_at_us = record.and_then(|record| linearization_point(&applied, record));
         }
     }
 
@@ -305,148 +238,6 @@ impl HistoryDiagram {
 
         self.bars.iter().filter(is_near).min_by_key(distance)
     }
-
-    /// Draws the diagram with the playhead at `now`.
-    pub fn draw(
-        &self,
-        window: ViewWindow,
-        (width, height): (f64, f64),
-        highlight: Highlight,
-        now: Time,
-    ) -> DisplayList {
-        let mut list = DisplayList::new(width, height);
-        draw_axis(&mut list, window);
-        for lane in self.lanes() {
-            draw_lane(&mut list, &lane, highlight.selection);
-        }
-
-        let x_of = |us: u64| window.x_of(us, width);
-        for bar in &self.bars {
-            self.draw_bar(&mut list, bar, &x_of, highlight.hover == Some(bar.number));
-        }
-
-        draw_playhead(&mut list, window, now);
-        list.finish();
-        list
-    }
-
-    /// Draws one bar: filled for a write, hollow for a read, dashed if it had no effect, and open
-    /// on the right if it is pending or its outcome is unknown.
-    fn draw_bar(
-        &self,
-        list: &mut DisplayList,
-        bar: &OperationBar,
-        x_of: &impl Fn(u64) -> f64,
-        is_highlighted: bool,
-    ) {
-        let top = self.y_of(bar) - BAR_HEIGHT / 2.0;
-        let max_right = list.width + OVERHANG;
-        let left = x_of(bar.from_us).max(-OVERHANG);
-        let right = bar
-            .to_us
-            .map_or(max_right, x_of)
-            .clamp(left + MIN_BAR_WIDTH, max_right);
-        let rect = Rect {
-            left,
-            top,
-            width: right - left,
-            height: BAR_HEIGHT,
-        };
-
-        let outline = outline_style(bar, is_highlighted);
-        if !bar.is_read {
-            let fill = ShapeStyle::fill(Layer::Spans, outline.paint).opacity_percent(16);
-            list.rect(fill, rect);
-        }
-        match bar.status {
-            BarStatus::Succeeded | BarStatus::NoEffect => list.rect(outline, rect),
-            BarStatus::Pending | BarStatus::Unknown => {
-                // An abandoned operation may still take effect, so extend its bar with dashes.
-                let bottom = top + BAR_HEIGHT;
-                let trail_end = if bar.status == BarStatus::Unknown {
-                    list.vertical_line(outline, right, top..bottom);
-                    max_right.min(right + TRAIL_LENGTH)
-                } else {
-                    right
-                };
-                list.vertical_line(outline, left, top..bottom);
-                for y in [top, bottom] {
-                    list.horizontal_line(outline, y, left..right);
-                    list.horizontal_line(outline.dashed(), y, right..trail_end);
-                }
-            }
-        }
-
-        if let Some(time_us) = bar.linearized_at_us {
-            draw_linearization_point(list, x_of(time_us), top);
-        }
-
-        if rect.width > bar.label.chars().count() as f64 * CHAR_WIDTH + LABEL_PADDING {
-            let x = left.max(0.0) + LABEL_INDENT;
-            let y = top + BAR_HEIGHT / 2.0 + BAR_LABEL_BASELINE;
-            list.label(outline.paint, x, y, bar.label.clone()).has_halo = true;
-        }
-    }
-}
-
-fn draw_lane(list: &mut DisplayList, lane: &Lane, selection: Selection) {
-    let Lane {
-        client,
-        top,
-        height,
-    } = *lane;
-    let width = list.width;
-    if selection == Selection::Client(client) {
-        let background = Rect {
-            left: 0.0,
-            top,
-            width,
-            height,
-        };
-        list.rect(ShapeStyle::fill(Layer::Background, Paint::Soft), background);
-    }
-
-    let edge = ShapeStyle::stroke(Layer::Lanes, Paint::Line);
-    list.horizontal_line(edge, top, 0.0..width);
-
-    let name = describe::lane(client as usize, 0);
-    let label = list.label(Paint::Muted, LABEL_INDENT, top + LANE_LABEL_BASELINE, name);
-    label.has_halo = true;
-}
-
-fn outline_style(bar: &OperationBar, is_highlighted: bool) -> ShapeStyle {
-    let layer = if is_highlighted {
-        Layer::Markers
-    } else {
-        Layer::Activity
-    };
-    let paint = if bar.violating {
-        Paint::Bad
-    } else {
-        Paint::Ink
-    };
-    let width_px = if is_highlighted || bar.violating {
-        2.6
-    } else {
-        1.3
-    };
-
-    let style = ShapeStyle::stroke(layer, paint).width_px(width_px);
-    if bar.status == BarStatus::NoEffect {
-        style.dashed()
-    } else {
-        style
-    }
-}
-
-fn draw_linearization_point(list: &mut DisplayList, x: f64, top: f64) {
-    let tick = ShapeStyle::stroke(Layer::Dividers, Paint::Muted).width_px(1.6);
-    let bottom = top + BAR_HEIGHT;
-    list.vertical_line(tick, x, top - TICK_OVERHANG..bottom + TICK_OVERHANG);
-
-    let dot = ShapeStyle::fill(Layer::Markers, Paint::Muted);
-    let y = top + BAR_HEIGHT / 2.0;
-    list.dot(dot, Point { x, y }, POINT_RADIUS);
 }
 
 fn is_read(invocation: &Invocation) -> bool {
@@ -457,7 +248,7 @@ fn is_read(invocation: &Invocation) -> bool {
 }
 
 /// Returns the numbers of the operations implicated in a linearizability violation.
-fn violating(world: &ScenarioWorld) -> Vec<u64> {
+fn violating_operations(world: &ScenarioWorld) -> Vec<u64> {
     world
         .suspicions()
         .iter()
@@ -501,8 +292,8 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
 /// Describes operation `number` in one sentence, for tooltips and screen readers.
 pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     let record = run.latest().history().get(number)?;
-    let effects = effects(run.latest().history().records());
-    let point = linearization_point(&effects, record);
+    let applied = applied_commands(run.latest().history().records());
+    let point = linearization_point(&applied, record);
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
         (Some(at), None) => t!("panel-saw", time = time(at)),

@@ -5,6 +5,7 @@ use raftworks_sim::Time;
 
 use super::*;
 use crate::run_of;
+use crate::sequence::Highlight;
 
 const TEXT: &str = "servers 3\nclient pause 10ms reads 40% cas 20% keys 2\nclient every 12ms outstanding 4\n\
                     client pause 30ms timeout 60ms retry off abandon 50%\nat 1s crash leader\nuntil 3s\n";

@@ -81,7 +81,7 @@ pub fn state(run: &Run, selection: Selection) -> StateView {
     let world = run.world();
     let hosts = world.hosts();
 
-    // Values are compared with those of the server that has applied the most entries.
+    // Values are compared with those of the server that is up and has applied the most entries.
     let reference = hosts
         .iter()
         .filter(|host| host.is_up())

@@ -109,7 +109,8 @@ impl Outcome {
     }
 }
 
-/// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if it is not one.
+/// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if it is not
+/// one.
 pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
     let progress = run.world().challenge_progress()?;
     let outcome = Outcome::of(run.world())?;
@@ -138,7 +139,6 @@ pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
     })
 }
 
-/// Returns the task or, once the challenge is solved, how `count` moves compare with the par.
 fn headline(scenario: &Scenario, outcome: Outcome, count: u32) -> String {
     match outcome {
         Outcome::Watched => t!("challenge-watched").to_owned(),

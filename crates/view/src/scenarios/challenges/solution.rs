@@ -30,8 +30,8 @@ fn start(run: &Run) -> Result<Run, String> {
     Ok(run)
 }
 
-/// Checks that the script, which sets up the challenge, has finished. The error names the first step
-/// that has not run. `run` must have been simulated up to the challenge's start.
+/// Checks that the script, which sets up the challenge, has finished. The error names the first
+/// step that has not run. `run` must have been simulated up to the challenge's start.
 pub(super) fn check_prepared(run: &Run) -> Result<(), String> {
     match run.latest().upcoming_steps().first() {
         Some(next) => Err(t!(
@@ -89,7 +89,6 @@ fn make_move(run: &mut Run, now: Time, mut action: Action) {
     }
 }
 
-/// Fails with the setback that lost the challenge, or else with the first goal that is not met.
 fn check_won(world: &ScenarioWorld) -> Result<(), String> {
     let challenge = &world.scenario().challenge;
     // `start` has already rejected a scenario that is not a challenge.

@@ -1,8 +1,8 @@
 //! The virtual clock and the screen clock, and the claims that relate them.
 //!
 //! Virtual times are in microseconds and screen times in milliseconds, so the unit in a name also
-//! identifies the clock. Both are floating-point: one microsecond can take many frames, and infinity
-//! stands for "never".
+//! identifies the clock. Both are floating-point: one microsecond can take many frames, and
+//! infinity stands for "never".
 
 use raftworks_sim::Time;
 

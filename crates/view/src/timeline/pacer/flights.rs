@@ -22,6 +22,8 @@ const MAX_LOST_DOTS: usize = 32;
 /// Generated load claims time for at most this many flights per heartbeat interval. Otherwise, a
 /// busy cluster on a fast network would crawl.
 const LOAD_FLIGHTS_PER_HEARTBEAT: f64 = 5.0;
+/// Number of typical latencies beyond which a routine flight counts as slow.
+const SLOW_FLIGHT_LATENCIES: f64 = 2.0;
 
 /// A message as it is drawn at the playhead.
 #[derive(Clone, Copy, Debug)]
@@ -105,7 +107,7 @@ impl Flights {
             since_ms: now.screen_ms,
             read_ms: now.screen_ms,
         };
-        if is_important && self.has_room_for(&flight, now.virtual_us - latency_us) {
+        if is_important && self.has_room_for_words(&flight, now.virtual_us - latency_us) {
             flight.give_words(now);
         } else {
             let has_room = self.make_room_for_dot(message.id, now);
@@ -120,13 +122,13 @@ impl Flights {
     /// that has arrived and is waiting for its receiver, if there is one.
     fn make_room_for_dot(&mut self, id: MessageId, now: Instant) -> bool {
         let mut dots = 0;
-        let mut waiting = None;
+        let mut last_waiting = None;
         for (index, other) in self.flying.iter().enumerate() {
             let MessageId { from, to, .. } = other.message.id;
             if to == id.to && from == id.from && !other.has_words {
                 dots += 1;
                 if other.progress(now) >= 1.0 {
-                    waiting = Some(index);
+                    last_waiting = Some(index);
                 }
             }
         }
@@ -134,7 +136,7 @@ impl Flights {
             return true;
         }
 
-        let Some(index) = waiting else {
+        let Some(index) = last_waiting else {
             return false;
         };
         self.flying.remove(index);
@@ -142,33 +144,33 @@ impl Flights {
     }
 
     /// Returns whether the words of `new` fit among those sent after `recent_us` (rule 9).
-    fn has_room_for(&self, new: &Flight, recent_us: f64) -> bool {
-        let mut crowd = 0;
-        let mut second_initiator: Option<Address> = None;
-        for other in &self.flying {
-            if !other.has_words || other.message.sent_at.0 as f64 <= recent_us {
-                continue;
-            }
-
-            // Per kind, only the conversations of two initiators have words, counting that of `new`.
-            if other.words.kind == new.words.kind && other.initiator() != new.initiator() {
-                if second_initiator.is_some_and(|second| second != other.initiator()) {
-                    return false;
-                }
-                second_initiator = Some(other.initiator());
-            }
-
-            // While a read waits, every heartbeat asks the same question.
-            let is_read_check = |flight: &Flight| flight.words.kind == WordsKind::ReadCheck;
-            if is_read_check(new)
-                && is_read_check(other)
-                && other.message.id.to == new.message.id.to
-            {
-                return false;
-            }
-            crowd += 1;
+    fn has_room_for_words(&self, new: &Flight, recent_us: f64) -> bool {
+        let recent = self
+            .flying
+            .iter()
+            .filter(|other| other.has_words && other.message.sent_at.0 as f64 > recent_us);
+        if recent.clone().count() >= CROWD {
+            return false;
         }
-        crowd < CROWD
+        let same_kind = recent.filter(|other| other.words.kind == new.words.kind);
+
+        // While a read waits, every heartbeat asks the same question.
+        if new.words.kind == WordsKind::ReadCheck
+            && same_kind
+                .clone()
+                .any(|other| other.message.id.to == new.message.id.to)
+        {
+            return false;
+        }
+
+        // Per kind, only the conversations of two initiators have words, counting that of `new`.
+        let mut other_initiators = same_kind
+            .map(Flight::initiator)
+            .filter(|initiator| *initiator != new.initiator());
+        let Some(second) = other_initiators.next() else {
+            return true;
+        };
+        other_initiators.all(|initiator| initiator == second)
     }
 
     /// Applies the last event to the messages that were in flight before it.
@@ -220,7 +222,7 @@ impl Flights {
     fn refresh(&mut self, world: &ScenarioWorld, now: Instant) {
         for mut flight in std::mem::take(&mut self.flying) {
             let mut messages = world.in_flight_messages();
-            match messages.find(|message| flight.is(message.id, message.sent_in)) {
+            match messages.find(|message| flight.is_message(message.id, message.sent_in)) {
                 Some(message) => {
                     flight.message = message.clone();
                     self.flying.push(flight);
@@ -249,10 +251,12 @@ impl Flights {
         let mut claim = Claim::NONE;
         for flight in self.moving(now) {
             // Ordinary flights share one speed, so that jitter does not make the clock stutter.
-            let mut span_us = latency_us;
-            if flight.duration_us() > 2.0 * latency_us {
-                span_us = flight.duration_us();
-            }
+            let is_slow = flight.duration_us() > SLOW_FLIGHT_LATENCIES * latency_us;
+            let mut span_us = if is_slow {
+                flight.duration_us()
+            } else {
+                latency_us
+            };
             if flight.words.kind.is_load() {
                 span_us = span_us.max(heartbeat_us / LOAD_FLIGHTS_PER_HEARTBEAT);
             }
@@ -271,7 +275,8 @@ impl Flights {
         self.flying.iter().any(|flight| flight.read_ms > screen_ms)
     }
 
-    /// Returns the screen time at which the message that `event` delivers, if any, has been read.
+    /// Returns the screen time at which the message that `event` delivers has been read, or
+    /// negative infinity if it delivers none of these.
     pub(super) fn read_ms(&self, event: &Event) -> f64 {
         let flight = self.flying.iter().find(|flight| flight.ends_in(event));
         match (flight, &event.kind) {
@@ -362,7 +367,7 @@ impl Flight {
     }
 
     /// Identifies the message. An ID alone can recur, if a server has forgotten its term.
-    fn is(&self, id: MessageId, sent_in: u64) -> bool {
+    fn is_message(&self, id: MessageId, sent_in: u64) -> bool {
         self.message.sent_in == sent_in && self.message.id == id
     }
 
@@ -371,7 +376,7 @@ impl Flight {
             (
                 EventKind::Delivered { message, .. } | EventKind::Lost { message, .. },
                 Some(cause),
-            ) => self.is(*message, cause),
+            ) => self.is_message(*message, cause),
             _ => false,
         }
     }

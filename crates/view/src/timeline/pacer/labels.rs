@@ -43,7 +43,8 @@ pub(super) struct Posted {
     is_from_action: bool,
     /// Whether it is younger than [`READ_MS`].
     is_new: bool,
-    /// Whether the clock holds for it. Only a new label is unread, and a pause counts as reading it.
+    /// Whether the clock holds for it. Only a new label is unread, and a pause counts as reading
+    /// it.
     is_unread: bool,
     /// Whether a label of another kind has appeared since.
     is_superseded: bool,
@@ -140,7 +141,8 @@ impl Labels {
     /// Ages the labels. One that has been new for long enough gives way to its sequel, or else
     /// lingers. One that has lingered for long enough is removed.
     pub(super) fn expire(&mut self, screen_ms: f64) {
-        // Taking the sequel or clearing `is_new` postpones `expiry_ms`, so each step checks it again.
+        // Taking the sequel or clearing `is_new` postpones `expiry_ms`, so each step checks it
+        // again.
         for posted in &mut self.0 {
             if posted.expiry_ms() <= screen_ms
                 && let Some(sequel) = posted.sequel.take()
@@ -165,8 +167,8 @@ impl Posted {
         self.is_from_action
     }
 
-    /// Returns whether the last event of `world`, which has the labels `new`, replaces this label or
-    /// could make it false.
+    /// Returns whether the last event of `world`, which has the labels `new`, replaces this label
+    /// or could make it false.
     pub(super) fn is_displaced(
         &self,
         world: &ScenarioWorld,

@@ -33,9 +33,10 @@
 //!
 //! # Frames
 //!
-//! Playback alternates between instant changes, such as events, and *stretches* in which both clocks
-//! run evenly. Each stretch is computed once, at its start, and frames only sample it. So the result
-//! does not depend on the frame rate, and an animated SVG can use the stretches as its keyframes.
+//! Playback alternates between instant changes, such as events, and *stretches* in which both
+//! clocks run evenly. Each stretch is computed once, at its start, and frames only sample it. So
+//! the result does not depend on the frame rate, and an animated SVG can use the stretches as its
+//! keyframes.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -356,8 +357,8 @@ impl Pacer {
         self.set_skipping(is_skipping)
     }
 
-    /// Combines rules 1 to 5 into the claim for the next stretch, and tells `self.wait` whether that
-    /// stretch counts as waiting. Also returns whether it [skips ahead](Pacer::is_skipping).
+    /// Combines rules 1 to 5 into the claim for the next stretch, and tells `self.wait` whether
+    /// that stretch counts as waiting. Also returns whether it [skips ahead](Pacer::is_skipping).
     fn begin_paced_stretch(&mut self, run: &Run) -> (Claim, bool) {
         let now = self.clock.now();
         let news = self.scene.news_claim(now).slower(self.caption_claim(run));

@@ -62,8 +62,6 @@ impl Wave {
 pub(super) struct Waves(Vec<Wave>);
 
 impl Waves {
-    /// Adds a message or label to the current wave of `topic`, or starts the next wave if that one
-    /// is over. Returns the wave that it joined.
     pub(super) fn join(&mut self, topic: Topic, term: Term, now: Instant, latency_us: f64) -> Wave {
         let first = Wave {
             topic,

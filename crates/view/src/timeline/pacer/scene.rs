@@ -267,7 +267,8 @@ impl Scene {
         self.labels.all_read_ms() > screen_ms || self.flights.has_unread(screen_ms)
     }
 
-    /// Returns the earliest screen time for the event that leads to `next` and has `labels` (rule 3).
+    /// Returns the earliest screen time for the event that leads to `next` and has `labels` (rule
+    /// 3).
     pub(super) fn hold_ms(&self, next: &ScenarioWorld, labels: &[Label]) -> f64 {
         // A scripted action draws the eye away from all labels. Several actions are seen together.
         let is_distraction = match performed_action(next.event()) {
@@ -281,8 +282,8 @@ impl Scene {
         labels_ms.max(self.flights.read_ms(next.event()))
     }
 
-    /// Estimates [`Scene::hold_ms`] for an unknown event at `event_us`. After a wrong guess, a label
-    /// disappears early. It is never left to become false.
+    /// Estimates [`Scene::hold_ms`] for an unknown event at `event_us`. After a wrong guess, a
+    /// label disappears early. It is never left to become false.
     pub(super) fn guess_hold_ms(&self, world: &ScenarioWorld, event_us: f64) -> f64 {
         let next_step = world.upcoming_steps().first().and_then(|step| step.at);
         let is_scripted = next_step.is_some_and(|time| time.0 as f64 <= event_us);

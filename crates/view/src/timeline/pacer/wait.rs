@@ -14,8 +14,8 @@ const MIN_TIMER_WAIT_MS: f64 = 1.0;
 
 /// The screen time that has been spent on waiting since the last news.
 ///
-/// The goal of a wait can move, as when a late heartbeat resets a timer. The new goal then gets only
-/// the time that is left, so that false alarms cannot add up.
+/// The goal of a wait can move, as when a late heartbeat resets a timer. The new goal then gets
+/// only the time that is left, so that false alarms cannot add up.
 ///
 /// The pacer calls [`Wait::choose_goal`] before a stretch, and then [`Wait::start_spending`] if the
 /// wait determines the speed. After the stretch, [`Wait::settle`] charges its time to that goal.
@@ -39,8 +39,8 @@ enum Goal {
 }
 
 impl Wait {
-    /// Makes the next timer or stop the goal, and returns the slowest speed that reaches it in time.
-    /// Returns `None` if there is nothing to wait for.
+    /// Makes the next timer or stop the goal, and returns the slowest speed that reaches it in
+    /// time. Returns `None` if there is nothing to wait for.
     ///
     /// `stop_us` and `timer_us` are infinite if there is no stop or timer.
     pub(super) fn choose_goal(

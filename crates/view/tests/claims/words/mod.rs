@@ -86,7 +86,6 @@ impl Facts<'_> {
     }
 }
 
-/// Returns the messages that the latest event has sent.
 fn sent<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a InFlightMessage> {
     let world = facts.world;
     world

@@ -72,7 +72,6 @@ struct Claim<'a> {
     new: &'a SimNode,
 }
 
-/// The part that a server has in a configuration.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Membership {
     Absent,

@@ -4,10 +4,10 @@
 //! Shapes are batched by style, so that a canvas sets each style once and an SVG file needs one
 //! path per style. Tests inspect the list directly.
 
-use std::fmt::Write as _;
+mod svg;
+
 use std::ops::Range;
 
-use crate::markup::number::tenths;
 use crate::markup::svg::Point;
 
 /// A semantic color. The theme maps it to an actual color.
@@ -72,7 +72,7 @@ pub enum Layer {
     Emphasis,
     /// The veil that dims everything after the playhead.
     Future,
-    /// The playhead, and the messages in flight on it.
+    /// The playhead, and the tips of the messages in flight.
     Playhead,
     /// The shapes behind labels.
     Badges,
@@ -137,6 +137,11 @@ impl ShapeStyle {
             width_tenths: 0,
             ..self
         }
+    }
+
+    /// Returns whether shapes are filled, as opposed to stroked.
+    pub const fn is_fill(self) -> bool {
+        self.width_tenths == 0
     }
 
     /// Returns this style with a dashed stroke.
@@ -289,90 +294,4 @@ impl DisplayList {
     pub(crate) fn shape_count(&self) -> usize {
         self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
     }
-
-    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`. `colors` holds
-    /// a CSS color for each entry of [`PAINTS`].
-    pub fn to_svg_fragment(&self, colors: &[String]) -> String {
-        let color = |paint: Paint| colors.get(paint.index()).map_or("black", String::as_str);
-
-        let mut svg = String::new();
-        for (style, shapes) in &self.batches {
-            write_batch(&mut svg, *style, shapes, color(style.paint));
-        }
-        for label in &self.labels {
-            write_label(&mut svg, label, color(label.paint), color(Paint::Surface));
-        }
-        svg
-    }
-}
-
-/// Writes the shapes of one style as a single `<path>`.
-fn write_batch(svg: &mut String, style: ShapeStyle, shapes: &[DiagramShape], paint: &str) {
-    let _ = match style.width_tenths {
-        0 => write!(svg, "<path fill=\"{paint}\""),
-        width => write!(
-            svg,
-            "<path fill=\"none\" stroke=\"{paint}\" stroke-width=\"{}\"",
-            tenths(f64::from(width) / 10.0)
-        ),
-    };
-    if style.opacity_percent < 100 {
-        let _ = write!(svg, " opacity=\"0.{:02}\"", style.opacity_percent);
-    }
-    if style.dashed {
-        svg.push_str(" stroke-dasharray=\"4 3\"");
-    }
-
-    svg.push_str(" d=\"");
-    for shape in shapes {
-        write_path(svg, shape);
-    }
-    svg.push_str("\"/>\n");
-}
-
-fn write_path(svg: &mut String, shape: &DiagramShape) {
-    let _ = match shape {
-        DiagramShape::Line(ends) => {
-            let [x1, y1, x2, y2] = ends.map(tenths);
-            write!(svg, "M{x1} {y1}L{x2} {y2}")
-        }
-        DiagramShape::Rect(rect) => {
-            let [left, top, width, height] = rect.map(tenths);
-            write!(svg, "M{left} {top}h{width}v{height}h-{width}z")
-        }
-        DiagramShape::Dot([x, y, radius]) => {
-            let left = tenths(x - radius);
-            let y = tenths(*y);
-            let r = tenths(*radius);
-            let d = tenths(2.0 * radius);
-
-            // Clockwise like a rectangle, or their overlap would be a hole.
-            write!(svg, "M{left} {y}a{r} {r} 0 1 1 {d} 0a{r} {r} 0 1 1 -{d} 0")
-        }
-        DiagramShape::Poly(corners) => {
-            for (index, (x, y)) in corners.iter().enumerate() {
-                let command = if index == 0 { 'M' } else { 'L' };
-                let _ = write!(svg, "{command}{} {}", tenths(*x), tenths(*y));
-            }
-            write!(svg, "z")
-        }
-    };
-}
-
-fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) {
-    let (x, y) = (tenths(label.x), tenths(label.y));
-    let anchor = if label.centered { "middle" } else { "start" };
-    let _ = write!(
-        svg,
-        "<text x=\"{x}\" y=\"{y}\" font-size=\"11\" text-anchor=\"{anchor}\" fill=\"{paint}\""
-    );
-    if label.has_halo {
-        let _ = write!(
-            svg,
-            " stroke=\"{surface}\" stroke-width=\"3\" paint-order=\"stroke\""
-        );
-    }
-
-    let text = crate::markup::escape::xml(&label.text);
-    let _ = writeln!(svg, ">{text}</text>");
 }

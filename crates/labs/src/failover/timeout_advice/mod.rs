@@ -9,22 +9,16 @@
 //! No candidate is shorter than the timeout in use, which may allow for pauses and stalls that the
 //! model does not have.
 
-use raftworks_sim::Setting;
-use raftworks_view::i18n;
+mod report;
 
+pub use self::report::{MAX_SPURIOUS_PER_YEAR, TimeoutAdvice, TimeoutAssessment, TimeoutReport};
 use super::cluster::{Cluster, MAX_TIME_US};
 use super::etcd::{EtcdTimers, MIN_HEARTBEATS};
 use super::leader_crash::TimeoutRange;
 use super::spurious_timeouts::spurious_timeouts_per_year;
-use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, Statistic};
+use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample};
 use crate::experiment::{Probe, Series, Trial};
-use crate::t;
 
-/// The highest acceptable number of spurious timeouts per year.
-pub const MAX_SPURIOUS_PER_YEAR: f64 = 1.0;
-
-/// The highest ratio of median failover times that justifies a change.
-const MAX_FAILOVER_RATIO: f64 = 0.9;
 /// The candidate widths of the timeout range, as multiples of the time that a vote takes.
 const RANGE_WIDTHS: [u64; 5] = [4, 8, 12, 16, 24];
 /// The limit of the search for the shortest timeout.
@@ -33,6 +27,8 @@ const MAX_MIN_TIMEOUT_MS: u64 = 60_000;
 const MIN_LOSS_PPM: u32 = 1_000;
 /// The number of runs in which a healthy leader is watched.
 const WATCHED_RUNS: u64 = 10;
+/// The least time that those runs count for, which avoids a division by zero.
+const MIN_WATCHED_SECONDS: f64 = 1e-6;
 
 /// A function that runs series, and returns the trials of each.
 pub type RunTrials = fn(&[Series]) -> Result<Vec<Vec<Trial>>, String>;
@@ -51,53 +47,33 @@ pub struct TimeoutSearch {
     pub crashes: u64,
 }
 
-/// The conclusion of a [`TimeoutSearch`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TimeoutAdvice {
-    /// Use the best candidate. There is no current range to compare it with.
-    Use,
-    /// Switch, because only the best candidate stays within [`MAX_SPURIOUS_PER_YEAR`].
-    FewerSpuriousTimeouts,
-    /// Switch, because the median failover time is significantly and at least 10% lower.
-    FasterFailover,
-    /// Keep the current range. It stays within [`MAX_SPURIOUS_PER_YEAR`], most of its failovers
-    /// complete, and the best candidate is not clearly faster.
-    Keep,
-    /// No advice: the cluster has no quorum left once its leader has crashed.
-    NoQuorumAfterCrash,
-    /// No advice: no candidate stays within [`MAX_SPURIOUS_PER_YEAR`].
-    Unreliable,
-    /// No advice: even with the best candidate, most failovers did not complete.
-    NoFailover,
-}
-
-/// The result of a [`TimeoutSearch`].
-#[derive(Clone, PartialEq, Debug)]
-pub struct TimeoutReport {
-    /// The conclusion.
-    pub advice: TimeoutAdvice,
-    /// The best candidate, if there is a usable one.
-    pub best: Option<TimeoutAssessment>,
-    /// The range in use, if there is one.
-    pub current: Option<TimeoutAssessment>,
-}
-
-/// The behavior of a cluster with one timeout range.
-#[derive(Clone, PartialEq, Debug)]
-pub struct TimeoutAssessment {
-    /// The cluster with that range.
-    pub cluster: Cluster,
-    /// A pessimistic estimate of how often a server times out although the leader is healthy: the
-    /// calculated bound, or the simulated rate if that is higher.
-    pub spurious_per_year: f64,
-    /// The failover times after a crash of the leader.
-    pub failover_ms: Sample,
-}
-
 impl TimeoutSearch {
+    /// Performs the search. It fails only if `run` does.
+    pub fn report(&self, run: RunTrials) -> Result<TimeoutReport, String> {
+        if !self.cluster.has_quorum_without_leader() {
+            return Ok(TimeoutReport {
+                advice: TimeoutAdvice::NoQuorumAfterCrash,
+                best: None,
+                current: None,
+            });
+        }
+
+        let current = if self.has_current {
+            Some(self.assess(self.cluster.clone(), run)?)
+        } else {
+            None
+        };
+        let fastest = match self.fastest(&self.candidates(), run)? {
+            Some(cluster) => Some(self.assess(cluster, run)?),
+            None => None,
+        };
+
+        Ok(TimeoutReport::new(fastest, current))
+    }
+
     /// Returns the cluster that the candidates are applied to. The advice for etcd includes one
     /// heartbeat interval for all servers.
-    fn base(&self) -> Cluster {
+    fn base_cluster(&self) -> Cluster {
         let mut cluster = self.cluster.clone();
         if self.for_etcd {
             cluster.set_heartbeat(cluster.heartbeat_us());
@@ -127,7 +103,7 @@ impl TimeoutSearch {
         // A vote takes a round trip, and a disk write and a poll delay at each end.
         let vote_us = self.cluster.round_trip_us() + 2 * (self.cluster.disk_us() + poll_us);
 
-        let floor_us = vote_us.max(self.base().longest_heartbeat_us());
+        let floor_us = vote_us.max(self.base_cluster().longest_heartbeat_us());
         let Some(safe_us) = self.shortest_safe_timeout_us(floor_us) else {
             return Vec::new();
         };
@@ -172,7 +148,7 @@ impl TimeoutSearch {
     /// Finds the shortest timeout above `floor_us`, in whole milliseconds, that stays within
     /// [`MAX_SPURIOUS_PER_YEAR`]. Returns `None` if there is none up to [`MAX_MIN_TIMEOUT_MS`].
     fn shortest_safe_timeout_us(&self, floor_us: u64) -> Option<u64> {
-        let mut lossy = self.base();
+        let mut lossy = self.base_cluster();
         lossy.change_links(|link| link.loss_ppm = link.loss_ppm.max(MIN_LOSS_PPM));
         let is_safe = |ms: u64| {
             let cluster = lossy
@@ -204,7 +180,7 @@ impl TimeoutSearch {
         let seeds = self.crashes..self.crashes + self.crashes / 2;
         let clusters: Vec<Cluster> = ranges
             .iter()
-            .map(|range| self.base().with_election_timeout(*range))
+            .map(|range| self.base_cluster().with_election_timeout(*range))
             .collect();
         let series: Vec<Series> = clusters
             .iter()
@@ -233,39 +209,12 @@ impl TimeoutSearch {
         // The bound misses causes other than the network, such as a limit on the message rate.
         let timeouts: f64 = healthy.iter().flat_map(|trial| &trial.values).sum();
         let seconds: f64 = healthy.iter().map(|trial| trial.seconds).sum();
-        let simulated_per_year = timeouts / seconds.max(1e-6) * SECONDS_PER_YEAR;
+        let simulated_per_year = timeouts / seconds.max(MIN_WATCHED_SECONDS) * SECONDS_PER_YEAR;
 
         Ok(TimeoutAssessment {
             failover_ms: Sample::of(crashed),
             spurious_per_year: spurious_timeouts_per_year(&cluster).max(simulated_per_year),
             cluster,
-        })
-    }
-
-    /// Performs the search. It fails only if `run` does.
-    pub fn report(&self, run: RunTrials) -> Result<TimeoutReport, String> {
-        if !self.cluster.has_quorum_without_leader() {
-            return Ok(TimeoutReport {
-                advice: TimeoutAdvice::NoQuorumAfterCrash,
-                best: None,
-                current: None,
-            });
-        }
-
-        let current = if self.has_current {
-            Some(self.assess(self.cluster.clone(), run)?)
-        } else {
-            None
-        };
-        let fastest = match self.fastest(&self.candidates(), run)? {
-            Some(cluster) => Some(self.assess(cluster, run)?),
-            None => None,
-        };
-
-        Ok(TimeoutReport {
-            advice: advise(fastest.as_ref(), current.as_ref()),
-            best: fastest.filter(TimeoutAssessment::is_usable),
-            current,
         })
     }
 }
@@ -275,144 +224,6 @@ fn round_up_us(us: u64) -> u64 {
     let power = 10_u64.pow(us.max(1).ilog10());
     let step = if us < 2 * power { power / 5 } else { power / 2 };
     us.next_multiple_of(step.max(1_000))
-}
-
-fn advise(
-    fastest: Option<&TimeoutAssessment>,
-    current: Option<&TimeoutAssessment>,
-) -> TimeoutAdvice {
-    if let Some(fastest) = fastest
-        && fastest.is_usable()
-    {
-        compare(fastest, current)
-    } else if current.is_some_and(TimeoutAssessment::is_usable) {
-        TimeoutAdvice::Keep
-    } else if fastest.is_some_and(|fastest| !fastest.fails_over()) {
-        TimeoutAdvice::NoFailover
-    } else {
-        TimeoutAdvice::Unreliable
-    }
-}
-
-/// Chooses between a usable candidate and the current range.
-fn compare(best: &TimeoutAssessment, current: Option<&TimeoutAssessment>) -> TimeoutAdvice {
-    let Some(current) = current else {
-        return TimeoutAdvice::Use;
-    };
-
-    let ratio = best
-        .failover_ms
-        .ratio_to(&current.failover_ms, Statistic::MEDIAN);
-    if !current.fails_over() {
-        TimeoutAdvice::FasterFailover
-    } else if !current.is_stable() {
-        TimeoutAdvice::FewerSpuriousTimeouts
-    } else if ratio.is_significant() && ratio.value <= MAX_FAILOVER_RATIO {
-        TimeoutAdvice::FasterFailover
-    } else {
-        TimeoutAdvice::Keep
-    }
-}
-
-impl TimeoutAdvice {
-    /// Gives the reason for the advice.
-    pub fn reason(self) -> &'static str {
-        match self {
-            TimeoutAdvice::Use => t!("timeouts-reason-best"),
-            TimeoutAdvice::FewerSpuriousTimeouts => t!("timeouts-reason-spurious"),
-            TimeoutAdvice::FasterFailover => t!("timeouts-reason-faster"),
-            TimeoutAdvice::Keep => t!("timeouts-reason-keep"),
-            TimeoutAdvice::NoQuorumAfterCrash => t!("timeouts-reason-no-quorum"),
-            TimeoutAdvice::Unreliable => t!("timeouts-reason-unreliable"),
-            TimeoutAdvice::NoFailover => t!("timeouts-reason-no-failover"),
-        }
-    }
-}
-
-impl TimeoutReport {
-    /// Returns the range to switch to, if there is one.
-    pub fn recommended(&self) -> Option<&TimeoutAssessment> {
-        if self.advice == TimeoutAdvice::Keep {
-            return None;
-        }
-        self.best.as_ref()
-    }
-
-    /// Returns the per-server timers of `running` that must be removed to follow the advice.
-    pub fn obsolete_overrides(&self, running: &Cluster) -> Vec<Setting> {
-        let Some(chosen) = self.recommended().or(self.current.as_ref()) else {
-            return Vec::new();
-        };
-
-        let kept = chosen.cluster.timer_overrides();
-        let mut overrides = running.timer_overrides();
-        overrides.retain(|setting| !kept.contains(setting));
-        overrides
-    }
-
-    /// Says what the advice means for the per-server timers of `running`.
-    pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
-        let obsolete = self.obsolete_overrides(running);
-        let mut kept = running.timer_overrides();
-        kept.retain(|setting| !obsolete.contains(setting));
-
-        let mut sentences = Vec::new();
-        if !obsolete.is_empty() {
-            sentences.push(t!(
-                "timeouts-remove-overrides",
-                settings = list_settings(&obsolete)
-            ));
-        }
-        if !kept.is_empty() {
-            sentences.push(t!(
-                "timeouts-keep-overrides",
-                settings = list_settings(&kept)
-            ));
-        }
-        sentences
-    }
-
-    /// Returns the assessed ranges with their labels, starting with the one to use.
-    pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
-        let mut assessments = Vec::new();
-        if let Some(recommended) = self.recommended() {
-            assessments.push((t!("timeouts-recommended"), recommended));
-        }
-        if let Some(current) = &self.current {
-            assessments.push((t!("timeouts-current"), current));
-        }
-        assessments
-    }
-}
-
-fn list_settings(settings: &[Setting]) -> String {
-    let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
-    lines.join("; ")
-}
-
-impl TimeoutAssessment {
-    /// Formats the spurious timeouts per year, rounded up to two significant digits.
-    pub fn spurious_text(&self) -> String {
-        i18n::decimal(self.spurious_bound(), 1)
-    }
-
-    fn spurious_bound(&self) -> f64 {
-        let unit = 10_f64.powf(self.spurious_per_year.max(1.0).log10().floor() - 1.0);
-        (self.spurious_per_year / unit).ceil() * unit
-    }
-
-    fn is_usable(&self) -> bool {
-        self.is_stable() && self.fails_over()
-    }
-
-    fn is_stable(&self) -> bool {
-        self.spurious_per_year <= MAX_SPURIOUS_PER_YEAR
-    }
-
-    /// Returns whether at least half of the failovers completed.
-    fn fails_over(&self) -> bool {
-        self.failover_ms.quantile(0.5).is_finite()
-    }
 }
 
 #[cfg(test)]

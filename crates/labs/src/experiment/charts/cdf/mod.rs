@@ -1,38 +1,52 @@
 //! Draws an experiment's measurements, such as failover times, as cumulative distribution functions
 //! (CDFs). Each set of measurements becomes one curve in the chart.
 
+mod labels;
+
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::scale::tick_label;
 use super::{
     AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT,
-    TICK_FONT, TICK_LABEL_OFFSET, TITLE_POSITION, TOP_MARGIN, draw_grid_line, ellipsize,
-    text_width,
+    TICK_FONT, TICK_LABEL_OFFSET, TITLE_POSITION, TOP_MARGIN, draw_grid_line, text_width,
 };
 use crate::experiment::labels::metric_labels;
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
 
 const MAX_POINTS_PER_CURVE: usize = 100;
-/// The quantiles at which a curve's label may be placed.
-const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
-/// The horizontal distance between a curve and its label, in CSS pixels.
-const LABEL_GAP: f64 = 12.0;
-/// The part of the right margin that a label may use, in CSS pixels.
-const LABEL_OVERHANG: f64 = 4.0;
-/// The space per tick above which every tick has a label, in CSS pixels.
-const MIN_TICK_SPACING: f64 = 48.0;
-/// The chart width above which there is space for the legend, in CSS pixels.
-const LEGEND_MIN_WIDTH: f64 = 560.0;
-
-/// The length of a line in the key, in CSS pixels.
-const SWATCH_WIDTH: f64 = 24.0;
 /// The number of colors for curves. Further curves repeat them with dashes.
 const COLORS: usize = 5;
 
+// The lengths below are in CSS pixels.
+
+const LEFT_MARGIN: f64 = 56.0;
+const RIGHT_MARGIN: f64 = 28.0;
+/// The horizontal distance between a curve and its label.
+const LABEL_GAP: f64 = 12.0;
+/// The space per tick above which every tick has a label.
+const MIN_TICK_SPACING: f64 = 48.0;
+/// The chart width above which there is space for the legend.
+const LEGEND_MIN_WIDTH: f64 = 560.0;
+
+/// The length of a line in the key.
+const SWATCH_WIDTH: f64 = 24.0;
+/// The offset from the end of that line to the start of the name's baseline.
+const KEY_NAME_OFFSET: Point = Point { x: 6.0, y: 4.5 };
+/// The width of an entry of the key, apart from its line and its name.
+const KEY_ENTRY_PADDING: f64 = 20.0;
+
+const PUBLISHED_DOT_RADIUS: f64 = 5.0;
+const PERCENTILE_DOT_RADIUS: f64 = 5.5;
+/// The distance from a percentile's dot down to the baseline of its label.
+const PERCENTILE_LABEL_DROP: f64 = 24.0;
+/// Replaces [`LABEL_GAP`] if a percentile's label is to the left of its dot.
+const PERCENTILE_LEFT_GAP: f64 = 8.0;
+
 /// The data of one curve.
 pub struct CdfCurve<'a> {
-    /// The label. If the only curve of a chart has an empty one, its percentiles are marked instead.
+    /// The label. If the only curve of a chart has an empty one, its percentiles are marked
+    /// instead.
     pub name: String,
     /// The measured values.
     pub sample: &'a Sample,
@@ -122,7 +136,7 @@ impl KeyLayout {
             .iter()
             .map(|curve| text_width(&curve.name, TICK_FONT))
             .fold(0.0, f64::max);
-        let entry_width = SWATCH_WIDTH + 20.0 + name_width;
+        let entry_width = SWATCH_WIDTH + KEY_ENTRY_PADDING + name_width;
         let columns = (((right - TITLE_POSITION.x) / entry_width) as usize).max(1);
 
         KeyLayout {
@@ -146,8 +160,8 @@ impl<'a> CdfPlot<'a> {
     fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
         CdfPlot {
             scale,
-            left: 56.0,
-            right: width - 28.0,
+            left: LEFT_MARGIN,
+            right: width - RIGHT_MARGIN,
             top: TOP_MARGIN,
             bottom: height - BOTTOM_MARGIN,
         }
@@ -186,7 +200,7 @@ impl<'a> CdfPlot<'a> {
             let column = (index % key.columns) as f64;
             let row = (index / key.columns + 1) as f64;
             let swatch_at = TITLE_POSITION.offset(key.entry_width * column, LINE_HEIGHT * row);
-            let name_at = swatch_at.offset(SWATCH_WIDTH + 6.0, 4.5);
+            let name_at = swatch_at.offset(SWATCH_WIDTH + KEY_NAME_OFFSET.x, KEY_NAME_OFFSET.y);
 
             let dashes = if index < COLORS { "" } else { " is-dashed" };
             let class = format!("series color-{}{dashes}", index % COLORS);
@@ -257,16 +271,16 @@ impl<'a> CdfPlot<'a> {
 
             let at = self.point(value, fraction);
             drawing.line("guide", at, self.point(value, 0.0));
-            drawing.circle("dot is-yours", at, 5.5, None);
+            drawing.circle("dot is-yours", at, PERCENTILE_DOT_RADIUS, None);
 
             let label = format!("{name}: {}", self.scale.unit.format(value));
             let fits_right = at.x + LABEL_GAP + text_width(&label, LABEL_FONT) < self.right;
             let (anchor, dx) = if fits_right {
                 (Anchor::Start, LABEL_GAP)
             } else {
-                (Anchor::End, -8.0)
+                (Anchor::End, -PERCENTILE_LEFT_GAP)
             };
-            let label_at = at.offset(dx, 24.0);
+            let label_at = at.offset(dx, PERCENTILE_LABEL_DROP);
             drawing.text("name is-yours", label_at, LABEL_FONT, anchor, label);
         }
     }
@@ -275,120 +289,12 @@ impl<'a> CdfPlot<'a> {
         let points = self.vertices(curve.sample);
         drawing.path(class, &polyline(points, false), None);
         for &(value, fraction) in &curve.published {
-            drawing.circle("dot", self.point(value, fraction), 5.0, None);
+            drawing.circle(
+                "dot",
+                self.point(value, fraction),
+                PUBLISHED_DOT_RADIUS,
+                None,
+            );
         }
-    }
-
-    /// Places labels greedily. A curve for which there is no space gets no label.
-    fn draw_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
-        let mut placed: Vec<CurveLabel> = Vec::new();
-        for (index, curve) in curves.iter().enumerate() {
-            if curve.needs_label()
-                && let Some(label) = self.place_label(curves, index, &placed)
-            {
-                let class = if index == 0 { "name is-yours" } else { "name" };
-                drawing.text(class, label.at, LABEL_FONT, label.anchor, &*label.text);
-                placed.push(label);
-            }
-        }
-    }
-
-    /// Finds a position for the label of `curves[index]`. It never overlaps a label in `placed`,
-    /// and if possible is not truncated and crosses no other named curve.
-    fn place_label(
-        &self,
-        curves: &[CdfCurve<'_>],
-        index: usize,
-        placed: &[CurveLabel],
-    ) -> Option<CurveLabel> {
-        let curve = &curves[index];
-
-        let mut fallback = None;
-        for attempt in 0..LABEL_QUANTILES.len() {
-            // Consecutive curves start at different heights, which spreads their labels out.
-            let quantile = LABEL_QUANTILES[(index + attempt) % LABEL_QUANTILES.len()];
-            for side in [Side::Right, Side::Left] {
-                let label = self.label(curve, quantile, side);
-                if placed.iter().any(|other| label.overlaps(other)) {
-                    continue;
-                }
-
-                let crosses_another = curves.iter().enumerate().any(|(other_index, other)| {
-                    other_index != index && other.needs_label() && self.crosses(other, &label)
-                });
-                if label.text == curve.name && !crosses_another {
-                    return Some(label);
-                }
-                fallback.get_or_insert(label);
-            }
-        }
-        fallback
-    }
-
-    /// Lays out a label beside a curve, truncated to the space on that side.
-    fn label(&self, curve: &CdfCurve<'_>, quantile: f64, side: Side) -> CurveLabel {
-        let on_curve = self.point(curve.sample.quantile(quantile), quantile);
-        let space = match side {
-            Side::Right => self.right + LABEL_OVERHANG - on_curve.x,
-            Side::Left => on_curve.x - self.left,
-        };
-        let text = ellipsize(&curve.name, LABEL_FONT, space - LABEL_GAP);
-        let width = text_width(&text, LABEL_FONT);
-
-        let (anchor, dx) = match side {
-            Side::Right => (Anchor::Start, LABEL_GAP),
-            Side::Left => (Anchor::End, -LABEL_GAP),
-        };
-        let at = on_curve.offset(dx, 5.0);
-        let left = match side {
-            Side::Right => at.x,
-            Side::Left => at.x - width,
-        };
-
-        CurveLabel {
-            text,
-            at,
-            anchor,
-            quantile,
-            left,
-            right: left + width,
-        }
-    }
-
-    fn crosses(&self, curve: &CdfCurve<'_>, label: &CurveLabel) -> bool {
-        let half_height = 0.7 * LABEL_FONT / (self.bottom - self.top);
-        let x = |fraction: f64| {
-            let value = curve.sample.quantile(fraction.clamp(0.0, 1.0));
-            self.point(value, 0.0).x
-        };
-
-        // A CDF never falls, so it is enough to look at the label's lower and upper edges.
-        x(label.quantile - half_height) < label.right
-            && label.left < x(label.quantile + half_height)
-    }
-}
-
-#[derive(Clone, Copy)]
-enum Side {
-    Left,
-    Right,
-}
-
-/// A candidate position for the name of a curve.
-struct CurveLabel {
-    text: String,
-    at: Point,
-    anchor: Anchor,
-    /// The cumulative fraction at whose height the label sits.
-    quantile: f64,
-    /// The x coordinate at which the text begins, whatever its anchor.
-    left: f64,
-    right: f64,
-}
-
-impl CurveLabel {
-    fn overlaps(&self, other: &CurveLabel) -> bool {
-        let is_beside = self.right < other.left || other.right < self.left;
-        (self.at.y - other.at.y).abs() <= LABEL_FONT && !is_beside
     }
 }

@@ -1,25 +1,15 @@
-//! Renders the timeline of a run as SVG: a band for each term, hatching for outages, labels for
-//! notable events, and a tick for each commit. The playhead is drawn separately.
+//! Lays out the labels above the timeline's bands: the names of notable events, or the numbers of a
+//! counterexample's steps.
+//!
+//! Where two names would overlap, the less important one is usually left out. Numbers are merged
+//! into one label instead.
 
 use std::borrow::Cow;
 
-use crate::markup::number::Fixed;
+use super::{BAND_TOP, CHAR_WIDTH, FONT_SIZE, MIN_WIDTH_FOR_LABELS, StepMarker, text_width, to_px};
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::t;
-use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
-
-/// The y coordinate of the top of the term bands.
-const BAND_TOP: f64 = 22.0;
-/// Height of the term bands.
-const BAND_HEIGHT: f64 = 20.0;
-const CORNER_RADIUS: f64 = 6.0;
-/// Distance from the top of a band to the baseline of its label.
-const BAND_BASELINE: f64 = 14.5;
-/// Offset of a term's label from the left edge of its band.
-const TERM_INDENT: f64 = 8.0;
-/// Space that a term band, and an outage, needs beside its label.
-const TERM_PADDING: f64 = 14.0;
-const OUTAGE_PADDING: f64 = 8.0;
+use crate::timeline::{Milestone, MilestoneKind, TimelineView};
 
 /// Space before and after the text of an event label, and their sum.
 const LABEL_INDENT: f64 = 7.0;
@@ -29,119 +19,12 @@ const LABEL_BASELINE: f64 = 13.0;
 /// The y coordinate of the top of an event's line, and of a line that ends below another label.
 const LINE_TOP: f64 = 3.0;
 const SHORT_LINE_TOP: f64 = 16.0;
-/// Width below which the timeline omits event labels and ticks.
-const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
-
-const FONT_SIZE: f64 = 12.0;
-/// Upper estimate of the average character width in a label.
-const CHAR_WIDTH: f64 = 6.7;
 /// Upper estimate of the width of a digit in a label.
 const DIGIT_WIDTH: f64 = 7.7;
 /// Gap between the parts of a label, in digit widths.
 const PART_GAP_DIGITS: f64 = 0.7;
 
-/// A step of a counterexample, shown as a numbered marker on the timeline.
-#[derive(Clone, PartialEq, Debug)]
-pub struct StepMarker {
-    /// Time of the step, in microseconds.
-    pub time_us: u64,
-    /// Whether this step breaks a disabled rule.
-    pub breaks_rule: bool,
-}
-
-/// Renders the timeline at the given width, without the playhead. If there are any `steps`, their
-/// numbers replace the event labels.
-pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
-    let mut drawing = Drawing::default();
-    let corner = Point {
-        x: 0.0,
-        y: BAND_TOP,
-    };
-    drawing.rectangle("whole", corner, (width, BAND_HEIGHT), CORNER_RADIUS);
-    draw_terms(&mut drawing, view, width);
-    draw_outages(&mut drawing, view, width);
-    label_terms(&mut drawing, view, width);
-
-    let is_wide = width >= MIN_WIDTH_FOR_LABELS;
-    if is_wide {
-        draw_commits(&mut drawing, view, width);
-    }
-
-    if is_wide && steps.is_empty() {
-        label_milestones(&mut drawing, view, width);
-    } else {
-        for label in step_labels(view, width, steps) {
-            draw_label(&mut drawing, label.x, label.start(width), &label.parts);
-        }
-    }
-    drawing.into_markup()
-}
-
-fn to_px(units: f64, width: f64) -> f64 {
-    units / WIDTH * width
-}
-
-fn band_corner(x: f64, width: f64) -> Point {
-    Point {
-        x: to_px(x, width),
-        y: BAND_TOP,
-    }
-}
-
-fn text_width(text: &str) -> f64 {
-    text.chars().count() as f64 * CHAR_WIDTH
-}
-
-fn draw_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
-    for band in &view.bands {
-        let class = ["band ", &band.term_class].concat();
-        let size = (to_px(band.width, width).max(1.0), BAND_HEIGHT);
-        drawing.rectangle(&class, band_corner(band.x, width), size, 0.0);
-    }
-}
-
-fn draw_outages(drawing: &mut Drawing, view: &TimelineView, width: f64) {
-    for outage in &view.downtime {
-        let corner = band_corner(outage.start, width);
-        let length = to_px(outage.end - outage.start, width).max(1.0);
-        drawing.rectangle("band downtime", corner, (length, BAND_HEIGHT), 0.0);
-        drawing.rectangle("band nobody", corner, (length, BAND_HEIGHT), 0.0);
-
-        let label = t!("player-no-working-leader");
-        if length > text_width(label) + OUTAGE_PADDING {
-            let middle = corner.offset(length / 2.0, BAND_BASELINE);
-            drawing.text("outage-n", middle, FONT_SIZE, Anchor::Middle, label);
-        }
-    }
-}
-
-/// Labels each term on the first part of its band that is not hatched, if there is room.
-fn label_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
-    for band in &view.bands {
-        let covering = view.downtime.iter().find(|outage| outage.contains(&band.x));
-        let from = covering.map_or(band.x, |outage| outage.end);
-        let next = view.downtime.iter().find(|outage| outage.start >= from);
-        let to = next
-            .map_or(f64::MAX, |outage| outage.start)
-            .min(band.x + band.width);
-
-        let label = t!("drawing-term", term = band.term);
-        if to_px(to - from, width) > text_width(&label) + TERM_PADDING {
-            let class = ["band-n ", &band.term_class].concat();
-            let at = band_corner(from, width).offset(TERM_INDENT, BAND_BASELINE);
-            drawing.text(&class, at, FONT_SIZE, Anchor::Start, label);
-        }
-    }
-}
-
-fn draw_commits(drawing: &mut Drawing, view: &TimelineView, width: f64) {
-    // The ticks are in timeline units and of height 1. Move them below the bands, and stretch them.
-    let stretch = Fixed(width / WIDTH, 4);
-    let transform = format!("translate(0 46) scale({stretch} 6)");
-    drawing.transformed_path("ticks", &view.commits, &transform);
-}
-
-fn label_milestones(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+pub(super) fn label_milestones(drawing: &mut Drawing, view: &TimelineView, width: f64) {
     for label in placed_labels(&view.milestones, width) {
         let Milestone { x, kind, .. } = label.milestone;
         let part = LabelPart {
@@ -149,6 +32,17 @@ fn label_milestones(drawing: &mut Drawing, view: &TimelineView, width: f64) {
             is_bad: kind == MilestoneKind::Violation,
         };
         draw_label(drawing, to_px(x, width), label.left, &[part]);
+    }
+}
+
+pub(super) fn label_steps(
+    drawing: &mut Drawing,
+    view: &TimelineView,
+    width: f64,
+    steps: &[StepMarker],
+) {
+    for label in step_labels(view, width, steps) {
+        draw_label(drawing, label.x, label.start(width), &label.parts);
     }
 }
 
@@ -177,8 +71,9 @@ struct StepLabel {
 
 impl StepLabel {
     fn width(&self) -> f64 {
-        let chars: usize = self.parts.iter().map(|part| part.text.len() + 1).sum();
-        LABEL_PADDING + (chars - 1) as f64 * CHAR_WIDTH
+        let chars: usize = self.parts.iter().map(|part| part.text.len()).sum();
+        let gaps = self.parts.len() - 1;
+        LABEL_PADDING + (chars + gaps) as f64 * CHAR_WIDTH
     }
 
     /// Puts the numbers of `earlier` in front of these.
@@ -271,17 +166,7 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<PlacedLabel> {
 
     let mut placed: Vec<PlacedLabel> = Vec::new();
     for milestone in by_importance {
-        // The label of a short partition would otherwise hide that it has ended.
-        let mut left = to_px(milestone.x, width);
-        if milestone.kind == MilestoneKind::Heal
-            && let Some(partition) = placed.iter().find(|other| {
-                other.milestone.kind == MilestoneKind::Partition
-                    && (other.left..other.right).contains(&left)
-            })
-        {
-            left = partition.right;
-        }
-
+        let left = label_left(milestone, &placed, width);
         let text = milestone_label(milestone.kind);
         let right = left + LABEL_INDENT + text_width(text) + LABEL_MARGIN;
         let is_free = placed
@@ -300,6 +185,20 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<PlacedLabel> {
         }
     }
     placed
+}
+
+/// Returns the left edge of a milestone's label, in pixels.
+fn label_left(milestone: Milestone, placed: &[PlacedLabel], width: f64) -> f64 {
+    let x = to_px(milestone.x, width);
+    if milestone.kind != MilestoneKind::Heal {
+        return x;
+    }
+
+    // The label of a short partition would otherwise hide that it has ended.
+    let covering_partition = placed.iter().find(|other| {
+        other.milestone.kind == MilestoneKind::Partition && (other.left..other.right).contains(&x)
+    });
+    covering_partition.map_or(x, |partition| partition.right)
 }
 
 /// Returns the index of the event whose label is at (`x`, `y`) on a timeline of the given width.
@@ -336,6 +235,7 @@ mod tests {
     use super::*;
     use crate::run_of;
     use crate::timeline::TimelineBuilder;
+    use crate::timeline::track_svg::draw;
 
     const TEXT: &str = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
                         at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";

@@ -2,10 +2,14 @@
 //! happening.
 //!
 //! This is the scenario's own caption or, failing that, the cluster's status.
-//! While the user steps through single events, it is usually a description of the last one, with the
-//! Raft paper's terms for it. The [`Audience`] determines when the scenario's caption takes
+//! While the user steps through single events, it is usually a description of the last one, with
+//! the Raft paper's terms for it. The [`Audience`] determines when the scenario's caption takes
 //! precedence.
 
+mod pieces;
+
+use pieces::split_caption;
+pub use pieces::{CaptionIcon, CaptionPiece, split_at_cells, split_cue};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
@@ -14,62 +18,7 @@ use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colors::term_class;
 use crate::timeline::Playhead;
-use crate::timeline::split_first_sentence;
 use crate::{describe, t};
-
-/// A piece of a caption: either text or an inline icon.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum CaptionPiece {
-    /// Plain text.
-    Text(String),
-    /// An inline icon that shows how the preceding word is drawn in the cluster view.
-    Icon(CaptionIcon),
-}
-
-/// Splits `text` into pieces, each with its CSS class if it is drawn as a cell, as `term-2` is.
-pub fn split_at_cells(text: &str) -> Vec<(&str, Option<String>)> {
-    let mut pieces = Vec::new();
-    let mut start = 0;
-    for (offset, _) in text.char_indices() {
-        if offset >= start
-            && !text[..offset].ends_with(char::is_alphanumeric)
-            && let Some((length, class)) = leading_cell(&text[offset..])
-        {
-            pieces.push((&text[start..offset], None));
-            start = offset + length;
-            pieces.push((&text[offset..start], Some(class)));
-        }
-    }
-    pieces.push((&text[start..], None));
-    pieces
-}
-
-/// Returns the length and the CSS class of the cell that `text` starts with, such as `term-2`.
-fn leading_cell(text: &str) -> Option<(usize, String)> {
-    const PREFIX: &str = "term-";
-
-    let digits = text
-        .strip_prefix(PREFIX)?
-        .split(|letter: char| !letter.is_ascii_digit())
-        .next()?;
-    let term = Term(digits.parse().ok()?);
-    Some((PREFIX.len() + digits.len(), term_class(term)))
-}
-
-/// Splits off a text's *cue*: a last sentence that starts with "Watch", and says what to look for
-/// on the way to the next caption. The cue is empty if there is none.
-pub fn split_cue(text: &str) -> (&str, &str) {
-    let mut rest = split_first_sentence(text).1;
-    loop {
-        match split_first_sentence(rest) {
-            (last, "") if last.starts_with(t!("player-cue-word")) => {
-                return (text[..text.len() - last.len()].trim_end(), last);
-            }
-            (_, "") => return (text, ""),
-            (_, later) => rest = later,
-        }
-    }
-}
 
 /// The origin of a caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -156,17 +105,12 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         return with_title(event, world);
     }
 
-    if world.capabilities().is_some() {
+    let is_external = world.capabilities().is_some();
+    if is_external {
         if is_stepping && world.last_event().is_some() {
             return event;
         }
-        let (headline, details) = observed_status(world);
-        return Narration {
-            source: CaptionSource::Status,
-            headline,
-            details: vec![CaptionPiece::Text(details)],
-            ..event
-        };
+        return with_observed_status(event, world);
     }
 
     // After a user action, show its effect on the cluster rather than repeating the action.
@@ -192,7 +136,8 @@ fn shows_scenario_caption(run: &Run, audience: Audience, is_stepping: bool) -> b
     let is_new = world
         .last_event()
         .is_some_and(|event| matches!(event.kind, EventKind::Narrated));
-    prefers_scenario || is_new || (!is_stepping && !caption.is_takeaway && is_undisturbed)
+    let story_continues = !is_stepping && !caption.is_takeaway && is_undisturbed;
+    prefers_scenario || is_new || story_continues
 }
 
 fn last_event_is_user_action(run: &Run) -> bool {
@@ -204,7 +149,6 @@ fn last_event_is_user_action(run: &Run) -> bool {
     })
 }
 
-/// Replaces the text of `event` with the scenario's title and description, if it has a title.
 fn with_title(event: Narration, world: &ScenarioWorld) -> Narration {
     let scenario = world.scenario();
     if scenario.title.is_empty() {
@@ -230,6 +174,16 @@ fn with_status(event: Narration, run: &Run) -> Narration {
         headline: status.headline,
         details,
         newest_line: newest_line(run),
+        ..event
+    }
+}
+
+fn with_observed_status(event: Narration, world: &ScenarioWorld) -> Narration {
+    let (headline, details) = observed_status(world);
+    Narration {
+        source: CaptionSource::Status,
+        headline,
+        details: vec![CaptionPiece::Text(details)],
         ..event
     }
 }
@@ -265,93 +219,6 @@ fn user_has_acted(run: &Run) -> bool {
         .iter()
         .rfind(|action| action.number < run.moment())
         .is_some_and(|action| Some(action.time) >= caption_time)
-}
-
-/// Splits a caption of the scenario into its headline and its details, without its cue.
-fn split_caption(world: &ScenarioWorld, marked: &str) -> (String, Vec<CaptionPiece>) {
-    let plain = emphasis::plain(split_cue(marked).0);
-    let (headline, rest) = split_first_sentence(&plain);
-    let rest_offset = plain.len() - rest.len();
-
-    let mut details = Vec::new();
-    let mut start = rest_offset;
-    for (offset, icon) in icon_offsets(world, marked, rest) {
-        let end = rest_offset + offset;
-        details.push(CaptionPiece::Text(emphasis::slice(marked, start..end)));
-        details.push(CaptionPiece::Icon(icon));
-        start = end;
-    }
-    if start < plain.len() {
-        let text = emphasis::slice(marked, start..plain.len());
-        details.push(CaptionPiece::Text(text));
-    }
-
-    (emphasis::slice(marked, 0..headline.len()), details)
-}
-
-/// Returns the icons for the terms that the scenario uses for the first time, sorted by their offset
-/// in `rest_of_caption`. `marked` is the whole caption, with the markers of bold terms.
-fn icon_offsets(
-    world: &ScenarioWorld,
-    marked: &str,
-    rest_of_caption: &str,
-) -> Vec<(usize, CaptionIcon)> {
-    // Skip the scenario's title and description.
-    let earlier: Vec<String> = world
-        .scenario()
-        .texts()
-        .skip(2)
-        .take_while(|text| *text != marked)
-        .map(emphasis::plain)
-        .collect();
-
-    // The leader icon has the color of one term, which would mislead if there are several leaders.
-    let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
-    let icons = icon_words()
-        .into_iter()
-        .filter(|(_, icon)| !(several_leaders && *icon == CaptionIcon::Leader))
-        .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
-        .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)));
-
-    let mut found: Vec<(usize, CaptionIcon)> = Vec::new();
-    for (offset, icon) in icons {
-        let position = found.partition_point(|&(other, _)| other < offset);
-        found.insert(position, (offset, icon));
-    }
-    found
-}
-
-/// Returns the byte offset of the first whole-word occurrence of `word`.
-fn find_word(text: &str, word: &str) -> Option<usize> {
-    text.match_indices(word)
-        .map(|(offset, _)| offset)
-        .find(|&offset| {
-            let before = text[..offset].chars().next_back();
-            let after = text[offset + word.len()..].chars().next();
-            // Skip words followed by punctuation, where an icon would look misplaced.
-            !before.is_some_and(char::is_alphabetic) && after.is_none_or(|letter| letter == ' ')
-        })
-}
-
-/// An inline icon in a caption, drawn like the corresponding element of the cluster view.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CaptionIcon {
-    /// A leader.
-    Leader,
-    /// The ring that shows a server's election timer.
-    Ring,
-}
-
-/// Returns the words that are followed by an icon, each with its icon.
-fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
-    let word_lists = [
-        (t!("player-leader-words"), CaptionIcon::Leader),
-        (t!("player-ring-words"), CaptionIcon::Ring),
-    ];
-    word_lists
-        .into_iter()
-        .flat_map(|(words, icon)| words.split(", ").map(move |word| (word, icon)))
-        .collect()
 }
 
 #[cfg(test)]

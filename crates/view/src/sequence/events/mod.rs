@@ -1,32 +1,23 @@
 //! Draws individual events in the sequence diagram when it is zoomed in far enough to tell them
 //! apart. Messages are drawn as arrows, and decisions as labels.
-//!
-//! A *decision* is something that a server or client does in an event, such as granting a vote. Its
-//! label is attached to the lane by a *pin*. The *words* of a message are the text on its arrow.
+
+mod labels;
 
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
 
+use self::labels::{label_arrows, label_decisions};
 use super::axis::AXIS_HEIGHT;
 use super::display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use super::heartbeats::Folds;
-use super::placement::{Badge, LabelPlacer, along_arrow, badge_width};
+use super::placement::LabelPlacer;
 use super::transcript::Replay;
 use super::{EventGeometry, Highlight, Plot, VIOLATION_LINE, term_paint};
-use crate::describe::{Label, MessageWords, Tone, WordsKind};
+use crate::describe::{MessageWords, Tone};
 use crate::markup::svg::Point;
 use crate::selection::{Selection, lane_of, lane_of_address};
-use crate::t;
 
-/// Maximum number of arrows in view that get their words.
-const MAX_LABELED_ARROWS: usize = 200;
-/// Distance from a lane to the middle of a decision's label, in pixels.
-const LABEL_OFFSET: f64 = 17.0;
-/// Distance by which a decision's label still extends past its pin when it moves aside, in pixels.
-const LABEL_OVERHANG: f64 = 8.0;
-/// Distance from the bottom edge to the middle of a partition's label, in pixels.
-const PARTITION_LABEL_OFFSET: f64 = 9.0;
-
+/// Length of the shortest arrow that gets a head, in pixels.
 const MIN_LENGTH_FOR_HEAD: f64 = 12.0;
 /// Length of an arrowhead, and of that of a routine message, in pixels.
 const HEAD_LENGTH: f64 = 7.0;
@@ -37,8 +28,11 @@ const HEAD_SPREAD: f64 = 0.42;
 const CROSS_REACH: f64 = 3.5;
 /// Radius of the head of a pin, and of the tip of a message in flight, in pixels.
 const DOT_RADIUS: f64 = 3.0;
+/// Radius of the ring around a hovered event, in pixels.
 const HOVER_RADIUS: f64 = 10.0;
 const ROUTINE_OPACITY_PERCENT: u8 = 35;
+/// The fraction of its link at which a message that will be lost stops while it is in flight.
+const MAX_LOST_PROGRESS: f64 = 0.5;
 
 const HOVER_RING: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent).width_px(2.0);
 const HIGHLIGHTED_ARROW: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent)
@@ -100,33 +94,36 @@ fn draw_events<'a>(
         draw_divider(list, plot, summary);
 
         let is_hovered = highlight.hover == Some(number);
-        match (plot.geometry(summary), &event.message, summary.cause()) {
-            (Some(EventGeometry::Arrow { from, to }), Some(words), Some(sent_in))
-                if from.x < plot.width =>
-            {
-                let is_highlighted = is_hovered || is_selected(plot, summary, highlight.selection);
-                if plot.is_folded(summary) && !is_highlighted {
-                    if number < plot.run.moment() && to.x <= plot.width {
-                        folds.add(summary, from.x, to.x);
-                    }
-                    continue;
-                }
-
-                let arrow = Arrow {
-                    words,
-                    sent_in,
-                    from,
-                    to,
-                };
-                draw_arrow(list, summary, &arrow, is_highlighted);
-                if sent_in < plot.run.moment() {
-                    arrows.push(arrow);
-                }
-            }
-            (Some(EventGeometry::Mark(at)), ..) if is_hovered => {
+        let (from, to) = match plot.geometry(summary) {
+            Some(EventGeometry::Arrow { from, to }) if from.x < plot.width => (from, to),
+            Some(EventGeometry::Mark(at)) if is_hovered => {
                 list.dot(HOVER_RING, at, HOVER_RADIUS);
+                continue;
             }
-            _ => {}
+            _ => continue,
+        };
+        let (Some(words), Some(sent_in)) = (&event.message, summary.cause()) else {
+            continue;
+        };
+
+        let is_highlighted = is_hovered || is_selected(plot, summary, highlight.selection);
+        if plot.is_folded(summary) && !is_highlighted {
+            let has_ended_in_view = number < plot.run.moment() && to.x <= plot.width;
+            if has_ended_in_view {
+                folds.add(summary, from.x, to.x);
+            }
+            continue;
+        }
+
+        let arrow = Arrow {
+            words,
+            sent_in,
+            from,
+            to,
+        };
+        draw_arrow(list, summary, &arrow, is_highlighted);
+        if sent_in < plot.run.moment() {
+            arrows.push(arrow);
         }
     }
     (arrows, folds)
@@ -142,7 +139,8 @@ fn paint_of(tone: Tone, term: Term) -> Paint {
     }
 }
 
-/// Returns whether the message that ends in this event is selected, or travels on the selected link.
+/// Returns whether the message that ends in this event is selected, or travels on the selected
+/// link.
 fn is_selected(plot: &Plot<'_>, summary: &EventSummary, selection: Selection) -> bool {
     match selection {
         Selection::Link(a, b) => {
@@ -254,11 +252,11 @@ fn in_flight_arrow<'a>(
     let from_y = plot.y_of(lane_of_address(message.id.from, servers))?;
     let to_y = plot.y_of(lane_of_address(message.id.to, servers))?;
 
-    // A message that will be lost gets no further than halfway.
     let mut progress = message.progress_permille(now) as f64 / 1000.0;
     if message.outcome != DeliveryOutcome::Arrives {
-        progress = progress.min(0.5);
+        progress = progress.min(MAX_LOST_PROGRESS);
     }
+
     let from = Point {
         x: plot.x_at(message.sent_at),
         y: from_y,
@@ -284,116 +282,4 @@ fn draw_in_flight(list: &mut DisplayList, arrow: &Arrow<'_>) {
         arrow.to,
         DOT_RADIUS,
     );
-}
-
-/// Labels the decisions and partitions before the playhead.
-fn label_decisions(
-    list: &mut DisplayList,
-    plot: &Plot<'_>,
-    replay: &Replay,
-    placer: &mut LabelPlacer,
-) {
-    let visible = plot.range();
-    for number in visible.start..visible.end.min(plot.run.moment()) {
-        let (Some(summary), Some(event)) = (plot.summary(number), replay.event(number)) else {
-            break;
-        };
-
-        let x = plot.x_at(summary.time);
-        for label in &event.labels {
-            if let Some(y) = plot.y_of(lane_of_address(label.at, plot.run.server_lanes())) {
-                pin_label(list, placer, label, Point { x, y });
-            }
-        }
-
-        let text = match summary.tag {
-            EventTag::Cut => t!("sequence-cut"),
-            EventTag::Heal => t!("sequence-healed"),
-            _ => continue,
-        };
-        let y = plot.height - PARTITION_LABEL_OFFSET;
-        placer.place(list, text, Badge::Note, &[Point { x, y }]);
-    }
-}
-
-/// Pins a label to a point of its lane. If there is no room for the words, only the pin is drawn.
-fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, at: Point) {
-    let paint = paint_of(label.tone, label.term);
-    let badge = match label.tone {
-        Tone::Refusal => Badge::Refusal,
-        // In black, a success would look like a refusal.
-        _ if paint == Paint::Ink => Badge::Hollow(paint),
-        _ => Badge::Filled(paint),
-    };
-
-    // Above the lane, try the left first, which leaves room for the arrows that follow from the
-    // decision. Below the lane, try the right first, which keeps the labels in reading order.
-    let reach = badge_width(&label.text) / 2.0 - LABEL_OVERHANG;
-    let (left, right) = ((at.x - reach).max(0.0), (at.x + reach).min(list.width));
-    let (above, below) = (at.y - LABEL_OFFSET, at.y + LABEL_OFFSET);
-    let positions = [
-        [left, at.x, right].map(|x| Point { x, y: above }),
-        [right, at.x, left].map(|x| Point { x, y: below }),
-    ];
-    let placed = placer.place(list, &label.text, badge, positions.as_flattened());
-
-    let head_y = placed.map_or(at.y - LABEL_OFFSET / 2.0, |position| position.y);
-    let head = Point { y: head_y, ..at };
-    let pin = ShapeStyle::stroke(Layer::Markers, paint).width_px(2.0);
-    list.line(pin, at, head);
-    list.dot(pin.filled(), head, DOT_RADIUS);
-}
-
-/// Labels as many arrows as there is room for, heartbeats last. Identical messages that one event
-/// sent share a label.
-fn label_arrows(
-    list: &mut DisplayList,
-    plot: &Plot<'_>,
-    placer: &mut LabelPlacer,
-    arrows: &[Arrow<'_>],
-) {
-    let important = arrows.iter().filter(|arrow| !arrow.words.kind.is_routine());
-    let heartbeats = arrows
-        .iter()
-        .filter(|arrow| arrow.words.kind == WordsKind::Heartbeat);
-
-    let mut labeled = Vec::new();
-    for arrow in important.chain(heartbeats).take(MAX_LABELED_ARROWS) {
-        let key = (arrow.sent_in, &arrow.words.text);
-        if labeled.contains(&key) {
-            continue;
-        }
-        let had_room = label_arrow(list, plot, placer, arrow);
-        if had_room {
-            labeled.push(key);
-        }
-    }
-}
-
-/// Labels an arrow with its full words, or else its short ones. Returns whether either had room.
-fn label_arrow(
-    list: &mut DisplayList,
-    plot: &Plot<'_>,
-    placer: &mut LabelPlacer,
-    arrow: &Arrow<'_>,
-) -> bool {
-    let words = arrow.words;
-    let badge = match words.kind {
-        WordsKind::Heartbeat => Badge::Note,
-        _ => Badge::of(words.tone, paint_of(words.tone, words.term)),
-    };
-
-    // The arrows of a broadcast and of its replies are furthest apart at the followers.
-    let positions = if words.kind.is_reply() {
-        along_arrow(plot, arrow.from, arrow.to)
-    } else {
-        along_arrow(plot, arrow.to, arrow.from)
-    };
-
-    if placer.place(list, &words.text, badge, &positions).is_some() {
-        return true;
-    }
-    placer
-        .place(list, &words.short_text, badge, &positions)
-        .is_some()
 }

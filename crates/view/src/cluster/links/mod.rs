@@ -1,130 +1,61 @@
 //! Draws the links between the servers, and names their faults.
 //!
-//! A healthy link is visible only between a leader and its follower. The others appear when the user
-//! points at the picture or selects one of their ends, so that any link can be selected.
+//! A healthy link is visible only between a leader and its follower. The others appear when the
+//! user points at the picture or selects one of their ends, so that any link can be selected.
+
+mod faults;
+mod labels;
 
 use std::cmp::Ordering;
 
-use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
-use raftworks_sim::notation::Percent;
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, ServerId};
+use raftworks_scenario::{CaptionTopic, Details};
+use raftworks_sim::{Host, ServerId};
 
+use self::faults::FaultKind;
+pub(super) use self::faults::Faults;
+pub(super) use self::labels::{fault_labels, free_place};
 use super::context::Context;
-use super::geometry::{ORIGIN, RoundedBox, Route};
+use super::geometry::{RoundedBox, Route};
 use super::layout::Layout;
-use super::text::{self, TextBox};
 use super::{SvgPart, classes};
 use crate::controls::is_cut;
-use crate::i18n::duration;
 use crate::markup::svg::{Drawing, curve_to, polyline};
 use crate::selection::Selection;
 use crate::t;
 
-/// Multiple of the cluster's configured latency from which a link counts as slow.
-const SLOW_FACTOR: u64 = 2;
-/// Probability of loss from which a link is drawn as lossy even if all links are, in parts per million.
-const NOTABLE_LOSS_PPM: u32 = 50_000;
 /// The place of the bar on a one-way cut, as a fraction of the way between the two servers.
 const ONE_WAY_BAR: f64 = 0.85;
-/// Maximum number of faulty links that are labeled.
-const MAX_LABELS: usize = 4;
-/// The positions on a route that a label tries, in order.
-const LABEL_POSITIONS: [f64; 7] = [0.5, 0.56, 0.62, 0.7, 0.42, 0.34, 0.26];
-
-/// The faults of one direction of a link.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Faults {
-    pub(super) is_cut: bool,
-    pub(super) is_clogged: bool,
-    pub(super) is_flapping: bool,
-    /// Probability of loss, in parts per million, if it is notable. Otherwise 0.
-    pub(super) loss_ppm: u32,
-    /// Typical latency, if the link is slow. Otherwise 0.
-    pub(super) slow_us: u64,
-}
-
-impl Faults {
-    fn new(world: &ScenarioWorld, from: ServerId, to: ServerId) -> Faults {
-        // The other faults of a direction do not matter while it is cut.
-        let Some(link) = world.link(from, to).filter(|link| !link.cut) else {
-            return Faults {
-                is_cut: true,
-                ..Faults::default()
-            };
-        };
-
-        let usual = &world.settings().link;
-        let latency_us = typical_us(link.settings.latency);
-        let is_slow = latency_us >= typical_us(usual.latency).saturating_mul(SLOW_FACTOR);
-        let is_lossy = link.settings.loss_ppm > usual.loss_ppm.min(NOTABLE_LOSS_PPM - 1);
-        Faults {
-            is_cut: false,
-            is_clogged: link.clogged,
-            is_flapping: link.flaps.is_some(),
-            loss_ppm: if is_lossy { link.settings.loss_ppm } else { 0 },
-            slow_us: if is_slow { latency_us } else { 0 },
-        }
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum FaultKind {
-    Cut,
-    Clogged,
-    Flapping,
-    Lossy,
-    Slow,
-}
-
-impl FaultKind {
-    const BY_SEVERITY: [FaultKind; 5] = [
-        FaultKind::Cut,
-        FaultKind::Clogged,
-        FaultKind::Flapping,
-        FaultKind::Lossy,
-        FaultKind::Slow,
-    ];
-
-    /// Returns how much of this fault a direction has. It is 0 if the direction is free of it.
-    fn amount(self, faults: Faults) -> u64 {
-        match self {
-            FaultKind::Cut => faults.is_cut.into(),
-            FaultKind::Clogged => faults.is_clogged.into(),
-            FaultKind::Flapping => faults.is_flapping.into(),
-            FaultKind::Lossy => faults.loss_ppm.into(),
-            FaultKind::Slow => faults.slow_us,
-        }
-    }
-
-    fn describe(self, amount: u64) -> String {
-        match self {
-            FaultKind::Cut => t!("cluster-cut").to_owned(),
-            FaultKind::Clogged => t!("cluster-clogged").to_owned(),
-            FaultKind::Flapping => t!("cluster-flapping").to_owned(),
-            FaultKind::Lossy => t!("cluster-loss", share = Percent(amount as u32)),
-            FaultKind::Slow => t!("cluster-slow", latency = duration(amount)),
-        }
-    }
-}
-
-/// Returns the median of a delay.
-fn typical_us(delay: DelayDistribution) -> u64 {
-    match delay.shape {
-        DistributionShape::Uniform => u64::midpoint(delay.min_us, delay.max_us),
-        DistributionShape::LogNormal => delay.min_us.saturating_mul(delay.max_us).isqrt(),
-    }
-}
+/// The length of a bar and of an arrowhead, in ems (multiples of the font size).
+const BAR_EMS: f64 = 1.1;
+const ARROWHEAD_EMS: f64 = 0.55;
+/// The distance from an arrowhead to its bar, in pixels.
+const ARROW_GAP: f64 = 2.5;
+/// The distance from the middle of a link that is cut both ways to each of its bars, in pixels.
+const BAR_OFFSET: f64 = 3.5;
+/// The least length of each half of such a link, as a fraction of the whole.
+const MIN_DEAD_END: f64 = 0.1;
+/// The bend of a blocked route, and the room that it needs to swerve to the left.
+const SWERVE_EMS: f64 = 1.3;
+const SWERVE_ROOM_EMS: f64 = 5.0;
+/// The distance between two corners of a slow link's wave, and their distance from the route.
+const WAVE_STEP_EMS: f64 = 0.75;
+const WAVE_SWING_EMS: f64 = 0.35;
 
 /// Returns the route of a direction that is cut, which runs beside the one that still works.
 pub(super) fn blocked_route(route: Route, font: f64) -> Route {
     // Servers are closer on the right of the picture, so it swerves to the left if it can.
-    let has_room = route.at(0.5).x > 5.0 * font;
+    let has_room = route.at(0.5).x > SWERVE_ROOM_EMS * font;
     let is_downward = route.at(1.0).y > route.at(0.0).y;
-    route.bent(if is_downward == has_room { 1.3 } else { -1.3 } * font)
+    let bend_ems = if is_downward == has_room {
+        SWERVE_EMS
+    } else {
+        -SWERVE_EMS
+    };
+    route.bent(bend_ems * font)
 }
 
-/// Returns the position of the bar on a blocked route. It is near the receiver, so that even a short
-/// link has room for the arrow and a message.
+/// Returns the position of the bar on a blocked route. It is near the receiver, so that even a
+/// short link has room for the arrow and a message.
 pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
     route.free_span(RoundedBox::default(), ends).at(ONE_WAY_BAR)
 }
@@ -134,7 +65,6 @@ pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
 pub(super) enum Emphasis {
     /// A wall shows that the link is cut.
     Walled,
-    /// Nothing draws attention to the link.
     Idle,
     /// A follower hears from its leader over the link, or the scenario is a challenge.
     Used,
@@ -172,10 +102,8 @@ pub(super) fn links(cx: &Context<'_>) -> Vec<LinkView> {
                 ],
                 emphasis: emphasis(cx, a, b),
             };
-            if offers_all
-                || link.shows_fault()
-                || !matches!(link.emphasis, Emphasis::Idle | Emphasis::Walled)
-            {
+            let stands_out = !matches!(link.emphasis, Emphasis::Idle | Emphasis::Walled);
+            if offers_all || link.shows_fault() || stands_out {
                 links.push(link);
             }
         }
@@ -226,7 +154,8 @@ impl LinkView {
         layout.link(a, b)
     }
 
-    /// Describes one kind of fault, if the link has it. Where the directions differ, names the worse.
+    /// Describes one kind of fault, if the link has it. Where the directions differ, names the
+    /// worse.
     fn fault_text(&self, kind: FaultKind) -> Option<String> {
         let (a, b) = self.ends;
         let [forward, reverse] = self.faults.map(|faults| kind.amount(faults));
@@ -315,9 +244,9 @@ impl LinkView {
 
 /// Draws the first half of `line`, which ends at a bar.
 fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) {
-    let half = line.section(0.0, (0.5 - 3.5 / line.length()).max(0.1));
+    let half = line.section(0.0, (0.5 - BAR_OFFSET / line.length()).max(MIN_DEAD_END));
     drawing.path("line", &half.path(), None);
-    drawing.path("stop", &half.bar(1.1 * font), None);
+    drawing.path("stop", &half.bar(BAR_EMS * font), None);
 }
 
 /// Draws a link that is cut only in the direction of `route`, as an arrow that runs into a bar.
@@ -327,79 +256,18 @@ fn draw_one_way(drawing: &mut Drawing, route: Route, ends: [RoundedBox; 2], font
     let start = route.free_span(RoundedBox::default(), ends).start;
     let blocked = route.section(start, one_way_bar(route, ends));
     drawing.path("line", &blocked.path(), None);
-    drawing.path("stop", &blocked.bar(1.1 * font), None);
+    drawing.path("stop", &blocked.bar(BAR_EMS * font), None);
 
-    let arrow = blocked.section(0.0, 1.0 - 2.5 / blocked.length());
-    drawing.path("tip", &arrow.arrowhead(0.55 * font), None);
+    let arrow = blocked.section(0.0, 1.0 - ARROW_GAP / blocked.length());
+    drawing.path("tip", &arrow.arrowhead(ARROWHEAD_EMS * font), None);
 }
 
 /// Returns a wavy path, which makes a slow link look longer than the others.
 fn wave(line: Route, font: f64) -> String {
-    let corners = line.zigzag(0.75 * font, 0.35 * font);
+    let corners = line.zigzag(WAVE_STEP_EMS * font, WAVE_SWING_EMS * font);
     let mut path = polyline([corners[0]], false);
     for pair in corners[1..].windows(2) {
         path += &curve_to(pair[0], pair[0].lerp(pair[1], 0.5));
     }
     path
-}
-
-/// Names the most serious fault of each faulty link, if they are few and there is room.
-pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPart> {
-    let layout = cx.layout;
-
-    // A one-way cut needs no label here, because the sender's status line names it.
-    let faulty: Vec<&LinkView> = links
-        .iter()
-        .filter(|link| link.shows_fault() && !link.is_one_way())
-        .collect();
-    if !(1..=MAX_LABELS).contains(&faulty.len()) || !cx.options.arrows.is_empty() {
-        return None;
-    }
-
-    // The bars of the cuts must stay visible.
-    let mut taken: Vec<RoundedBox> = layout.obstacles().collect();
-    for link in faulty.iter().filter(|link| link.is_cut_both_ways()) {
-        let middle = link.route(layout).at(0.5);
-        taken.push(RoundedBox::disc(middle, 0.6 * layout.font));
-    }
-
-    let mut drawing = Drawing::default();
-    let size = layout.small_font();
-    for link in faulty {
-        // Two bars explain themselves, and a narrow picture needs its room for the messages.
-        if layout.is_narrow() && link.is_cut_both_ways() {
-            continue;
-        }
-
-        let Some(words) = link.worst_fault_text() else {
-            continue;
-        };
-        let width = text::width(&words, size) + 0.8 * size;
-        let plate = RoundedBox::new(ORIGIN, width, 1.4 * size, 3.0);
-        if let Some(plate) = free_place(plate, link.route(layout), &taken, layout.status_left) {
-            plate.draw(&mut drawing, "behind");
-            let line = TextBox::centered(plate.center, size, plate.width - 4.0);
-            line.draw(&mut drawing, "note", &words);
-            taken.push(plate);
-        }
-    }
-    Some(SvgPart::decorative("faults", "link-faults", drawing))
-}
-
-/// Moves `plate` to a place near the middle of `route` that is not `taken`, and is left of `right`.
-pub(super) fn free_place(
-    plate: RoundedBox,
-    route: Route,
-    taken: &[RoundedBox],
-    right: f64,
-) -> Option<RoundedBox> {
-    let half = plate.width / 2.0;
-    let places = LABEL_POSITIONS.map(|position| {
-        let mut at = route.at(position);
-        at.x = at.x.min(right - half).max(half + 2.0);
-        plate.at(at)
-    });
-    places
-        .into_iter()
-        .find(|place| taken.iter().all(|other| place.gap(*other) >= 0.0))
 }

@@ -1,0 +1,177 @@
+//! Answers a query in the command palette. A query may be a search, such as "stale read", or a
+//! scenario line to perform, such as "pause 1".
+
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Action;
+
+use super::clients::enqueue;
+use super::{CommandCategory, CommandItem, UiCommand, select_global_commands};
+use crate::controls::{LineError, parse_line, refusal};
+use crate::{command_name, describe, scenarios, t};
+
+const MAX_RESULTS: usize = 60;
+
+/// The palette's response to a query.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SearchResults {
+    /// The commands. Enter runs the first.
+    pub items: Vec<CommandItem>,
+    /// The reason why the query cannot be performed, if it was meant as a scenario line.
+    pub problem: Option<String>,
+}
+
+impl SearchResults {
+    fn rejected(problem: String, remedies: Vec<CommandItem>) -> SearchResults {
+        SearchResults {
+            items: remedies,
+            problem: Some(problem),
+        }
+    }
+}
+
+/// Reads `query` both as a scenario line and as a search among `commands`.
+pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> SearchResults {
+    let mut items = matching_commands(commands, query);
+    let line = parse_line(query);
+
+    // If a query that was meant as a scenario line fails, its error replaces the matching commands.
+    // "wipe disk" is a search, although it parses. "pause 1" is a line: if S1 is already paused,
+    // Enter must not run the match "Pause: S10".
+    let is_line = items.is_empty() || (line.is_ok() && has_number(query));
+
+    match line {
+        Ok(actions) => match obstacle(world, &actions) {
+            None => items.insert(0, line_command(query, unblocked(world, actions))),
+            Some(problem) if is_line => return SearchResults::rejected(problem, Vec::new()),
+            Some(_) => {}
+        },
+        Err(LineError::NotALine) => {}
+        Err(_) if !is_line || is_prose(query) => {}
+        Err(LineError::Syntax(error)) => {
+            return SearchResults::rejected(describe::capitalize(&error.message()), Vec::new());
+        }
+        Err(LineError::NeedsEditor) => {
+            let open_editor = select_global_commands(&[command_name!("command-edit")]);
+            return SearchResults::rejected(t!("line-needs-editor").to_owned(), open_editor);
+        }
+    }
+
+    SearchResults {
+        items,
+        problem: None,
+    }
+}
+
+fn has_number(query: &str) -> bool {
+    query
+        .split_whitespace()
+        .any(|word| word.parse::<u64>().is_ok())
+}
+
+fn line_command(line: &str, actions: Vec<Action>) -> CommandItem {
+    CommandItem {
+        name: line.trim().to_owned(),
+        keywords: "",
+        shortcut: "",
+        category: CommandCategory::Action,
+        command: UiCommand::Act(actions),
+    }
+}
+
+/// Returns whether `query` reads like a question, which may well start with a keyword such as
+/// "when".
+fn is_prose(query: &str) -> bool {
+    let has_digit = query.contains(|letter: char| letter.is_ascii_digit());
+    query.contains('?') || (!has_digit && query.split_whitespace().count() > 2)
+}
+
+/// Returns the position among `items` at which to list the questions, steps and glossary terms that
+/// match `query`. These explain it better than a rule, or than a scenario without it in its title,
+/// so they go before the first of those.
+pub fn answer_position(items: &[CommandItem], query: &str) -> usize {
+    let needle = query.trim().to_ascii_lowercase();
+    let is_weaker = |item: &CommandItem| match item.command {
+        UiCommand::OpenScenario(_) => !item.name.to_ascii_lowercase().contains(&needle),
+        _ => item.category == CommandCategory::Rule,
+    };
+    items.iter().position(is_weaker).unwrap_or(items.len())
+}
+
+/// Queues a typed request as the buttons do, so that it does not wait behind one that never ends.
+fn unblocked(world: &ScenarioWorld, actions: Vec<Action>) -> Vec<Action> {
+    match &actions[..] {
+        [request @ (Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. })] => {
+            enqueue(world, request.clone())
+        }
+        _ => actions,
+    }
+}
+
+/// Returns the reason why typed `actions` cannot be performed now, if there is one.
+fn obstacle(world: &ScenarioWorld, actions: &[Action]) -> Option<String> {
+    let challenge = &world.scenario().challenge;
+    if world.is_recording() {
+        return Some(t!("recording-note").to_owned());
+    }
+    if !actions.iter().all(|action| challenge.permits(action)) {
+        return Some(t!("challenge-not-permitted").to_owned());
+    }
+    refusal(world, actions).map(|reason| t!("line-refused", reason))
+}
+
+/// Returns the items whose label or keywords contain every word of `query`, ignoring case.
+pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
+    let needle = query.trim().to_ascii_lowercase();
+    let words = search_words(&needle);
+
+    // Rules are too numerous to list for an empty query.
+    let mut results: Vec<CommandItem> = items
+        .iter()
+        .filter(|item| !needle.is_empty() || item.category != CommandCategory::Rule)
+        .filter(|item| contains_words(item, &words))
+        .cloned()
+        .collect();
+
+    // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
+    // does not inject the fault into the user's cluster.
+    let is_symptom = looks_like_symptom(&needle, &results);
+    results.sort_by_key(|item| {
+        let is_demoted = is_symptom && item.category == CommandCategory::Action;
+        // Within each category, labels that start with the query come first.
+        let is_prefix = item.name.to_ascii_lowercase().starts_with(&needle);
+        (is_demoted, item.category, !is_prefix)
+    });
+
+    results.truncate(MAX_RESULTS);
+    results
+}
+
+/// Returns whether each of the lowercase `words` is in the label or the keywords of `item`.
+fn contains_words(item: &CommandItem, words: &[&str]) -> bool {
+    let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
+    words
+        .iter()
+        .all(|word| haystacks.iter().any(|text| text.contains(word)))
+}
+
+/// Returns whether `results` has a scenario other than a challenge, and no action whose label
+/// contains `needle`. The user then probably describes a problem, such as "stale read".
+fn looks_like_symptom(needle: &str, results: &[CommandItem]) -> bool {
+    let is_explanation = |item: &CommandItem| match item.command {
+        UiCommand::OpenScenario(key) => scenarios::challenges::position(key).is_none(),
+        _ => false,
+    };
+    let is_named_action = |item: &CommandItem| {
+        item.category == CommandCategory::Action && item.name.to_ascii_lowercase().contains(needle)
+    };
+    results.iter().any(is_explanation) && !results.iter().any(is_named_action)
+}
+
+/// Returns the words of `query` that a label must contain. Labels say "S2" for "server 2".
+fn search_words(query: &str) -> Vec<&str> {
+    let mut words: Vec<&str> = query.split_whitespace().collect();
+    if has_number(query) {
+        words.retain(|word| *word != "server");
+    }
+    words
+}
