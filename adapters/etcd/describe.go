@@ -43,7 +43,6 @@ func (n *node) status() *raftworks.Status {
 	return status
 }
 
-// followers returns the leader's progress for each other member.
 func (n *node) followers(leader uint64) (all []raftworks.Progress) {
 	n.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
 		if id != leader {

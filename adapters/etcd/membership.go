@@ -26,7 +26,6 @@ func (n *node) proposeChange(request raftworks.Change) {
 	_ = n.raw.ProposeConfChange(confChange(request, members))
 }
 
-// confChange translates a request for the library.
 func confChange(request raftworks.Change, members *pb.ConfState) *pb.ConfChangeV2 {
 	change := &pb.ConfChangeV2{}
 	add := func(kind pb.ConfChangeType, ids ...uint64) {
@@ -52,7 +51,6 @@ func confChange(request raftworks.Change, members *pb.ConfState) *pb.ConfChangeV
 	return change
 }
 
-// removedBy returns the members that are not in the next configuration.
 func removedBy(next *raftworks.Membership, members *pb.ConfState) (removed []uint64) {
 	for _, ids := range [][]uint64{members.Voters, members.Learners} {
 		for _, id := range ids {

@@ -156,7 +156,6 @@ func (n *node) write(r record, out *raftworks.Reply) {
 	out.Write(r)
 }
 
-// perform turns everything in a Ready into outputs, except what must be persisted.
 func (n *node) perform(ready *raft.Ready, out *raftworks.Reply) {
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		out.Restore(ready.Snapshot.Metadata.GetIndex())

@@ -29,7 +29,6 @@ type storage struct {
 	changedFrom uint64
 }
 
-// recoverStorage replays the records on the disk, starting from the initial members.
 func recoverStorage(setup *raftworks.Setup) *storage {
 	members := &pb.ConfState{Voters: setup.Voters, Learners: setup.Learners, AutoLeave: new(false)}
 	s := &storage{MemoryStorage: raft.NewMemoryStorage(), members: members, changedFrom: 1}
@@ -79,7 +78,6 @@ func (s *storage) update(r record) {
 	}
 }
 
-// adopt takes the state from a snapshot, and marks the whole log as changed.
 func (s *storage) adopt(snapshot *pb.SnapshotMetadata) {
 	s.applied = snapshot.GetIndex()
 	s.members = snapshot.ConfState

@@ -55,7 +55,6 @@ type store struct {
 	isVoting bool
 }
 
-// recoverStore replays the records on the disk, starting from the initial members.
 func recoverStore(node *sim.Node, setup *raftworks.Setup) *store {
 	s := &store{node: node, values: map[string][]byte{}, entries: map[uint64]*storedEntry{}}
 	if slices.Contains(setup.Voters, setup.ID) {

@@ -164,7 +164,7 @@ class Raft(Node):
             return self.reject(command)
 
         self.append(command)
-        # A peer that is further behind gets the entry after its next reply or heartbeat.
+        # A peer that is further behind catches up through later replies and heartbeats.
         for peer in self.peers:
             if self.next_index[peer] == self.last_index():
                 self.replicate(peer)

@@ -73,29 +73,7 @@ impl RaftNode for NoRaft {
     }
 
     fn step(&mut self, input: Input<Envelope>, io: &mut Io<Self>) {
-        let is_leader = self.node.role().is_leader();
-        // The read with which this step's messages are tagged, if any.
-        let mut read = None;
-        match input {
-            Input::Timer | Input::ElectionTimeout => self.node.handle_election_timeout(),
-            Input::Message { message, .. } => read = self.receive(message, io),
-            Input::Propose(request) | Input::Read(request) if !is_leader => io.reject(request),
-            Input::Propose(command) => {
-                let position = self.node.propose_command();
-                self.commands.insert(position, command);
-                self.proposals.push((position, command));
-            }
-            Input::Read(request) => {
-                self.node.heartbeat();
-                self.reads.insert(request, [self.node.id()].into());
-                read = Some(request);
-            }
-            Input::ChangeMembership(change) => self.change_membership(change),
-            Input::Compact => self.compact(io),
-            // The other inputs belong to features that this adapter does not use.
-            _ => {}
-        }
-
+        let read = self.handle_input(input, io);
         self.perform_actions(read, io);
         self.apply_committed(io);
         self.acknowledge_committed(io);
@@ -137,6 +115,31 @@ impl RaftNode for NoRaft {
 
 /// Inputs.
 impl NoRaft {
+    /// Returns the read with which the resulting messages must be tagged, if any.
+    fn handle_input(&mut self, input: Input<Envelope>, io: &mut Io<Self>) -> Option<u64> {
+        let is_leader = self.node.role().is_leader();
+        match input {
+            Input::Timer | Input::ElectionTimeout => self.node.handle_election_timeout(),
+            Input::Message { message, .. } => return self.receive(message, io),
+            Input::Propose(request) | Input::Read(request) if !is_leader => io.reject(request),
+            Input::Propose(command) => {
+                let position = self.node.propose_command();
+                self.commands.insert(position, command);
+                self.proposals.push((position, command));
+            }
+            Input::Read(request) => {
+                self.node.heartbeat();
+                self.reads.insert(request, [self.node.id()].into());
+                return Some(request);
+            }
+            Input::ChangeMembership(change) => self.change_membership(change),
+            Input::Compact => self.compact(io),
+            // The other inputs belong to features that this adapter does not use.
+            _ => {}
+        }
+        None
+    }
+
     /// Handles a message. Returns the read with which the reply must be tagged.
     fn receive(&mut self, envelope: Envelope, io: &mut Io<Self>) -> Option<u64> {
         let message = &envelope.message;
@@ -235,13 +238,7 @@ impl NoRaft {
         }
 
         if actions.set_election_timeout {
-            // noraft has a single timer, on which a leader sends its heartbeats.
-            let timeout_us = if self.node.role().is_leader() {
-                self.setup.heartbeat_us
-            } else {
-                io.random_election_timeout_us()
-            };
-            io.wake_after(timeout_us);
+            self.reset_timer(io);
         }
 
         if let Some(message) = actions.broadcast_message {
@@ -256,6 +253,16 @@ impl NoRaft {
         for peer in actions.install_snapshots {
             io.send(peer.get(), self.snapshot_envelope());
         }
+    }
+
+    fn reset_timer(&self, io: &mut Io<Self>) {
+        // noraft has a single timer, on which a leader sends its heartbeats.
+        let timeout_us = if self.node.role().is_leader() {
+            self.setup.heartbeat_us
+        } else {
+            io.random_election_timeout_us()
+        };
+        io.wake_after(timeout_us);
     }
 
     fn apply_committed(&self, io: &mut Io<Self>) {
@@ -346,6 +353,7 @@ impl NoRaft {
 /// Returns whether `servers` are a majority of the voters, and in a joint configuration also of the
 /// new voters (§6).
 fn is_quorum(config: &ClusterConfig, servers: &BTreeSet<NodeId>) -> bool {
+    // `new_voters` is empty unless the configuration is joint.
     let has_majority = |voters: &BTreeSet<NodeId>| {
         voters.is_empty() || voters.intersection(servers).count() > voters.len() / 2
     };

@@ -230,7 +230,6 @@ impl RaftRs {
 
 /// Outputs.
 impl RaftRs {
-    /// Performs the writes, messages and reads of the next `Ready`, and queues its committed entries.
     fn handle_ready(&mut self, io: &mut Io<Self>) {
         let mut ready = self.raw.ready();
 
@@ -300,7 +299,6 @@ impl RaftRs {
         light.take_committed_entries()
     }
 
-    /// Reports the `Ready`s up to `number` as durable, and sends the messages that waited for them.
     fn finish_background_write(&mut self, number: u64, io: &mut Io<Self>) {
         self.is_flushing = false;
         self.raw.on_persist_ready(number);

@@ -82,7 +82,6 @@ impl Store {
         }
     }
 
-    /// Appends `entries`, in place of those at the same and later indexes.
     fn append(&mut self, entries: &[Entry]) {
         if let Some(first) = entries.first() {
             self.entries.truncate(self.offset(first.get_index()));

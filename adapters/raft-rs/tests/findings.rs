@@ -77,7 +77,7 @@ impl Server {
         messages
     }
 
-    /// Takes the next `Ready`, and handles all of it but its messages.
+    /// Leaves it to the caller to send the messages and to advance.
     fn begin_ready(&mut self) -> Ready {
         let mut ready = self.raw.ready();
 

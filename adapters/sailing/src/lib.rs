@@ -3,64 +3,27 @@
 //! The library submits writes to two stores, and polls them for completions. The adapter flushes
 //! those writes to the simulated disk in the background, and reports them once they are durable.
 
+mod machine;
+mod report;
 pub mod store;
 
-use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
-use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
 use raftworks_harness::{
-    Capabilities, Change, EntryInfo, EntryKind, Input, Io, Membership, MembershipModel,
-    MessageInfo, NodeRole, Progress, RaftNode, Setup, Status,
+    Capabilities, Change, EntryInfo, Input, Io, MembershipModel, MessageInfo, RaftNode, Setup,
+    Status,
 };
 use sailing_proto as lib;
-use sailing_proto::{Data, Endpoint, Event, Index, LogStore, Message};
+use sailing_proto::{Endpoint, Event, Message};
 
+use crate::machine::{Machine, MachineCall};
+use crate::report::Position;
 use crate::store::{COMMAND_BYTES, Log, Record, Stable};
 
 /// The numbers of entries at which the library takes a snapshot. The last one is its default.
 const SNAPSHOT_THRESHOLDS: [usize; 4] = [3, 10, 50, 10_000];
-
-/// Queues what the library does to the state machine.
-#[derive(Default)]
-struct Machine {
-    applied: u64,
-    /// A `RefCell`, because the adapter reaches the machine through a shared reference.
-    calls: RefCell<Vec<MachineCall>>,
-}
-
-enum MachineCall {
-    Apply { index: u64, command: u64 },
-    Restore { applied: u64 },
-}
-
-impl lib::StateMachine for Machine {
-    type Command = u64;
-    type Response = ();
-    type Snapshot = u64;
-    type Error = Infallible;
-
-    fn apply(&mut self, index: Index, command: u64) -> Result<(), Infallible> {
-        self.applied = index.get();
-        self.calls.get_mut().push(MachineCall::Apply {
-            index: index.get(),
-            command,
-        });
-        Ok(())
-    }
-
-    fn snapshot(&self) -> Result<u64, Infallible> {
-        Ok(self.applied)
-    }
-
-    fn restore(&mut self, applied: u64) -> Result<(), Infallible> {
-        self.applied = applied;
-        self.calls.get_mut().push(MachineCall::Restore { applied });
-        Ok(())
-    }
-}
 
 /// One server.
 pub struct Sailing {
@@ -71,13 +34,6 @@ pub struct Sailing {
     flushing: VecDeque<Vec<Record>>,
     /// The end of the latest snapshot.
     snapshot: Position,
-}
-
-/// Ordered by index first, so that `max` picks the later of two snapshots.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Position {
-    index: u64,
-    term: u64,
 }
 
 impl RaftNode for Sailing {
@@ -179,147 +135,15 @@ impl RaftNode for Sailing {
     }
 
     fn status(&self) -> Status {
-        let conf = self.raft.conf_state();
-        let list = |ids: &BTreeSet<u64>| ids.iter().copied().collect();
-        Status {
-            term: self.raft.term().get(),
-            role: match self.raft.role() {
-                lib::Role::Follower => NodeRole::Follower,
-                lib::Role::PreCandidate => NodeRole::PreCandidate,
-                lib::Role::Candidate => NodeRole::Candidate,
-                lib::Role::Leader => NodeRole::Leader,
-            },
-            voted_for: self.voted_for(),
-            leader: self.raft.leader(),
-            commit_index: self.raft.commit_index().get(),
-            last_index: self.log.last_index().get(),
-            snapshot_index: self.snapshot.index,
-            snapshot_term: self.snapshot.term,
-            membership: Some(Membership {
-                voters: list(conf.voters()),
-                outgoing_voters: list(conf.voters_outgoing()),
-                learners: list(conf.learners()),
-            }),
-            followers: self.followers(),
-            ..Status::default()
-        }
+        report::status(&self.raft, &self.log, &self.stable, self.snapshot)
     }
 
     fn entry(&self, index: u64) -> Option<EntryInfo> {
-        let entry = self.log.entries.get((index - self.log.base - 1) as usize)?;
-        let kind = match entry.kind() {
-            lib::EntryKind::Normal => {
-                EntryKind::Command(u64::decode_exact(entry.data_bytes()).unwrap())
-            }
-            lib::EntryKind::ConfChange => EntryKind::Membership(None),
-            // A no-op entry, or a change of the read mode, which this adapter never proposes.
-            _ => EntryKind::Noop,
-        };
-        Some(EntryInfo {
-            term: entry.term().get(),
-            kind,
-        })
+        report::entry(&self.log, index)
     }
 
     fn describe(message: &Message<u64>) -> MessageInfo {
-        let term = message.term().get();
-        match message {
-            Message::RequestVote(request) if request.pre_vote() => MessageInfo::RequestPreVote,
-            Message::RequestVote(request) => MessageInfo::RequestVote {
-                term,
-                last_log_index: request.last_log_index().get(),
-                last_log_term: request.last_log_term().get(),
-            },
-            Message::VoteResponse(reply) if reply.pre_vote() => MessageInfo::RequestPreVoteReply {
-                granted: !reply.reject(),
-            },
-            Message::VoteResponse(reply) => MessageInfo::RequestVoteReply {
-                term,
-                granted: !reply.reject(),
-            },
-            Message::AppendEntries(request) => MessageInfo::AppendEntries {
-                term,
-                prev_log_index: request.prev_log_index().get(),
-                prev_log_term: request.prev_log_term().get(),
-                entries: request.entries().len() as u64,
-                leader_commit: request.leader_commit().get(),
-            },
-            Message::AppendResponse(reply) => MessageInfo::AppendEntriesReply {
-                term,
-                success: !reply.reject(),
-                match_index: (!reply.reject()).then(|| reply.match_index().get()),
-            },
-            Message::Heartbeat(_) => MessageInfo::Heartbeat { term },
-            Message::HeartbeatResponse(_) => MessageInfo::HeartbeatReply,
-            Message::InstallSnapshot(request) => MessageInfo::InstallSnapshot {
-                term,
-                last_included_index: request.snapshot().last_index().get(),
-                last_included_term: request.snapshot().last_term().get(),
-            },
-            Message::SnapshotResponse(reply) => {
-                let index = reply.match_index().get();
-                let success = index > 0 && !reply.reject();
-                MessageInfo::InstallSnapshotReply {
-                    term,
-                    match_index: success.then_some(index),
-                }
-            }
-            Message::TimeoutNow(_) => MessageInfo::TimeoutNow,
-            Message::ReadIndex(_) => MessageInfo::ReadIndex,
-            Message::ReadIndexResponse(_) => MessageInfo::ReadIndexReply,
-            _ => MessageInfo::Other,
-        }
-    }
-}
-
-/// Reports.
-impl Sailing {
-    /// Returns the vote that was last submitted to the store, unless it is from another term.
-    fn voted_for(&self) -> Option<u64> {
-        let state = self.stable.latest?;
-        if state.term() == self.raft.term() {
-            state.vote()
-        } else {
-            None
-        }
-    }
-
-    fn followers(&self) -> Vec<Progress> {
-        let conf = self.raft.conf_state();
-        conf.voters()
-            .iter()
-            .filter(|&&id| id != self.raft.id())
-            .filter_map(|&id| {
-                let progress = self.raft.peer_progress(&id)?;
-                Some(Progress {
-                    id,
-                    match_index: progress.match_index.get(),
-                    next_index: Some(progress.next_index.get()),
-                })
-            })
-            .collect()
-    }
-
-    /// Advances `snapshot` to the start of the log, or to a durable snapshot of committed entries.
-    ///
-    /// If the log catches up while a received snapshot is being written, the library keeps its log,
-    /// but still acknowledges the snapshot. The simulator must know that the snapshot is durable.
-    fn update_snapshot(&mut self) {
-        let base = Position {
-            index: self.log.base,
-            term: self.log.base_term.get(),
-        };
-        self.snapshot = self.snapshot.max(base);
-
-        if let Some(meta) = &self.stable.durable_snapshot
-            && meta.last_index() <= self.raft.commit_index()
-        {
-            let durable = Position {
-                index: meta.last_index().get(),
-                term: meta.last_term().get(),
-            };
-            self.snapshot = self.snapshot.max(durable);
-        }
+        report::describe(message)
     }
 }
 
@@ -328,7 +152,8 @@ impl Sailing {
     /// Lets the library handle its completed writes, and performs the I/O that it asks for.
     fn drive(&mut self, io: &mut Io<Self>) {
         self.handle_completed_writes(instant(io.now_us()));
-        self.update_snapshot();
+        let snapshot_end = report::snapshot_end(&self.raft, &self.log, &self.stable);
+        self.snapshot = self.snapshot.max(snapshot_end);
 
         self.flush_writes(io);
         self.send_messages(io);
@@ -336,7 +161,9 @@ impl Sailing {
         self.answer_reads(io);
 
         if let Some(deadline) = self.raft.poll_timeout() {
-            io.wake_at(deadline.since_origin().as_nanos().div_ceil(1000) as u64);
+            // Round up, so that the timer never fires before the deadline.
+            let deadline_us = deadline.since_origin().as_nanos().div_ceil(1000) as u64;
+            io.wake_at(deadline_us);
         }
     }
 
@@ -373,7 +200,7 @@ impl Sailing {
     }
 
     fn apply_committed(&self, io: &mut Io<Self>) {
-        for call in self.raft.state_machine().calls.take() {
+        for call in self.raft.state_machine().take_calls() {
             match call {
                 MachineCall::Apply { index, command } => io.apply(index, Some(command)),
                 MachineCall::Restore { applied } => io.restore(applied),
@@ -384,7 +211,8 @@ impl Sailing {
     fn answer_reads(&mut self, io: &mut Io<Self>) {
         while let Some(event) = self.raft.poll_event() {
             if let Event::ReadState(read) = event {
-                let number = u64::from_le_bytes(read.context()[..].try_into().unwrap());
+                let context = read.context()[..].try_into().expect("we encoded a `u64`");
+                let number = u64::from_le_bytes(context);
                 io.read_at(number, read.index().get());
             }
         }
@@ -398,7 +226,7 @@ fn config(setup: &Setup) -> lib::Config<u64> {
 
     // Unlike `try_new`, this accepts a server that has yet to join the voters.
     lib::Config::try_new_observer(setup.id, setup.voters.clone(), timeout, heartbeat)
-        .unwrap()
+        .expect("the configuration is valid")
         .with_pre_vote(setup.pre_vote)
         .with_check_quorum(setup.check_quorum)
         .with_max_size_per_msg(setup.max_entries_per_message * COMMAND_BYTES)
@@ -409,7 +237,6 @@ fn instant(now_us: u64) -> lib::Instant {
     lib::Instant::from_origin(Duration::from_micros(now_us))
 }
 
-/// Translates `change` for a cluster with the voters `old`. Returns `None` if it has no steps.
 fn conf_change(change: Change, old: &BTreeSet<u64>) -> Option<lib::ConfChangeV2<u64>> {
     let add = |&id| lib::ConfChangeSingle::new(lib::ConfChangeType::AddNode, id);
     let remove = |&id| lib::ConfChangeSingle::new(lib::ConfChangeType::RemoveNode, id);

@@ -11,7 +11,6 @@ use sailing_proto::{
     PoisonReason, Role, SnapshotMeta, StateMachine, Term,
 };
 
-/// A state machine without a state.
 struct Machine;
 
 impl StateMachine for Machine {

@@ -17,7 +17,6 @@ import (
 	"strings"
 )
 
-// protocolVersion is the version of the process protocol that this package speaks.
 const protocolVersion = 1
 
 // Node is one server, from its start until its crash. Nodes must not share any state.
@@ -151,7 +150,6 @@ func serve(inputs io.Reader, replies io.Writer, hello Hello, newNode func() Node
 	}
 }
 
-// step passes an input to a node, and turns a panic into a reply with an error.
 func step(node Node, in *Input) (reply Reply) {
 	defer func() {
 		if value := recover(); value != nil {

@@ -300,7 +300,6 @@ func (t *trial) isSought(r *rpc, name string) bool {
 	return r.problems[name] != "" && t.lab.chosen(r.kind.name+"."+name) == ""
 }
 
-// adopt reads a sought parameter from the matching field, if there is exactly one.
 func (t *trial) adopt(r *rpc, name string, matches []messageField) {
 	if t.isSought(r, name) && len(matches) == 1 {
 		r.fields[name] = matches[0]
@@ -316,14 +315,12 @@ func (r *rpc) reject(name, disagreement string) {
 	}
 }
 
-// isUnusedArgument returns whether no parameter is read from a field of the request.
 func (r *rpc) isUnusedArgument(f messageField) bool {
 	return !slices.ContainsFunc(r.kind.parameters, func(p parameter) bool {
 		return !p.isResult && r.fields[p.name].name == f.name
 	})
 }
 
-// isUnusedResult returns whether no parameter is read from a field of the reply.
 func (r *rpc) isUnusedResult(f messageField) bool {
 	return !slices.ContainsFunc(r.kind.parameters, func(p parameter) bool {
 		return p.isResult && r.fields[p.name].name == f.name

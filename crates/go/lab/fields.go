@@ -306,7 +306,6 @@ func (l *layout) readLog(s *server) {
 	state.CommitIndex = max(state.CommitIndex, s.highest, state.SnapshotIndex)
 }
 
-// readCommit returns the commit index in a server's private field, or 0 if that cannot be used.
 func (l *layout) readCommit(s *server) uint64 {
 	if l.commit == nil {
 		return 0
@@ -360,7 +359,6 @@ func (l *layout) describe(lab *lab) string {
 	return notes.String()
 }
 
-// fieldNotes collects the description of a layout.
 type fieldNotes struct {
 	problems map[string]string
 	// found has an item such as "log=entries" for each field that is read.

@@ -33,7 +33,6 @@ type evidence struct {
 	problems map[string]string
 }
 
-// serverTerm identifies a server in one term.
 type serverTerm struct{ id, term uint64 }
 
 // sample is the state of one server after a step of the trial.
@@ -60,7 +59,6 @@ func (e *evidence) noteRequest(m *member) {
 	e.requesters[serverTerm{m.id, m.server.state.Term}] = true
 }
 
-// record collects the evidence from a step in which m has sent these messages.
 func (e *evidence) record(m *member, sent []*call) {
 	s := m.server
 	if e.claims == nil {
@@ -284,7 +282,6 @@ func (e *evidence) always(holds func(*sample) bool) bool {
 	return true
 }
 
-// hasAppliedAny returns whether any server has applied an entry in the trial.
 func (e *evidence) hasAppliedAny() bool {
 	return !e.always(func(s *sample) bool { return s.applied == 0 })
 }
@@ -399,7 +396,6 @@ func (t *trial) findLog() (*logLayout, logView) {
 	return nil, nil
 }
 
-// originGuess is a possible origin of the log.
 type originGuess struct {
 	origin origin
 	// scalar is the candidate for originField, which only fromField reads.

@@ -101,7 +101,6 @@ func Main(options Options) {
 	sim.Serve(l.config())
 }
 
-// detect runs the trial, and keeps what it shows about the solution.
 func (l *lab) detect() {
 	os.RwLogsToStderr = true
 
@@ -183,7 +182,6 @@ func (l *lab) config() sim.Config {
 	}
 }
 
-// describe tells the student what the trial has detected.
 func (l *lab) describe() string {
 	text := fmt.Sprintf("Testing parts: %s\n", l.parts)
 	if len(l.measuredUs) == 0 {

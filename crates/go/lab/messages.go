@@ -47,7 +47,6 @@ func (l *lab) describeMessage(c call) raftworks.Object {
 	return m.describe(r.kind)
 }
 
-// rpcOf returns the RPC of a message, which it recognizes when it first sees the method.
 func (l *lab) rpcOf(c *call) *rpc {
 	if r := l.rpcs[c.method]; r != nil {
 		return r

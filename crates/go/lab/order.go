@@ -83,7 +83,6 @@ func isSnapshot(message reflect.Value) bool {
 	return flag.IsValid() && flag.Bool()
 }
 
-// explainOrder says why the service did not expect the command at index.
 func (s *server) explainOrder(index int64) string {
 	applied := int64(s.applied)
 	stored := int64(s.learnSnapshot(s.persisted().Snapshot).index)

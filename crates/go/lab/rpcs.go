@@ -135,7 +135,6 @@ func (l *lab) matchFields(r *rpc, kind *rpcKind) {
 	}
 }
 
-// matchParameter records the only field that fits a parameter, or else the problem.
 func (l *lab) matchParameter(r *rpc, p parameter) {
 	fields := r.arguments
 	if p.isResult {

@@ -218,7 +218,6 @@ func (s *server) persisted() (current record) {
 	return current
 }
 
-// save writes the contents of the Persister to the disk, if they have changed.
 func (s *server) save() {
 	current := s.persisted()
 	if bytes.Equal(current.State, s.saved.State) && bytes.Equal(current.Snapshot, s.saved.Snapshot) {
@@ -253,7 +252,6 @@ func (s *server) Handle(in *raftworks.Input) {
 	}
 }
 
-// compact asks the service for a snapshot up to index, unless an earlier request is still waiting.
 func (s *server) compact(index uint64) {
 	entry, isKnown := s.state.entry(index)
 	if (isKnown || s.lab.layout.log == nil) && len(s.compactAt) == 0 {

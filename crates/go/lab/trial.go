@@ -58,7 +58,6 @@ type member struct {
 	sampledApplied uint64
 }
 
-// delivery is an input that is due at a time.
 type delivery struct {
 	atUs  uint64
 	to    *member
@@ -137,7 +136,6 @@ func measureTimeouts(l *lab) (first, later []uint64) {
 	return first, later
 }
 
-// setTimeouts sets the range of election timeouts from the measured times, or guesses it if there are none.
 func (l *lab) setTimeouts(times []uint64) {
 	l.measuredUs = times
 	if len(times) == 0 {
@@ -178,7 +176,6 @@ func (t *trial) awaitTimeouts(m *member) []uint64 {
 	return times
 }
 
-// run takes the cluster through each part of the lab.
 func (t *trial) run() {
 	first := t.awaitLeader()
 	t.parts.persistence = slices.ContainsFunc(t.members, func(m *member) bool { return len(m.server.saved.State) > 0 })
@@ -325,7 +322,6 @@ func (t *trial) runUntil(limitUs uint64, isDone func() bool) bool {
 	return false
 }
 
-// takeNext returns the earliest timer or pending input, unless that comes after endUs.
 func (t *trial) takeNext(endUs uint64) (next delivery, ok bool) {
 	next.atUs = endUs + 1
 	for _, m := range t.members {
@@ -341,7 +337,6 @@ func (t *trial) takeNext(endUs uint64) (next delivery, ok bool) {
 	return next, next.to != nil
 }
 
-// step passes an input to a server, and performs its outputs.
 func (t *trial) step(m *member, in raftworks.Input) {
 	if t.hasFailed && in.Type != "start" {
 		return

@@ -51,7 +51,6 @@ func (it *Iter) rwStartsOnAddresses() bool {
 	return kind == abi.Pointer || kind == abi.Chan
 }
 
-// rwSort collects all keys, and stores them in the iterator in the order of RwKeyOrder.
 func (it *Iter) rwSort() {
 	keys := new([]unsafe.Pointer)
 	rwIsCollecting = true

@@ -203,7 +203,6 @@ func (n *RwNode) Now() int64 { return n.bubble.now }
 // Advance moves the node's clock. The timers that become due fire in the next call of Run.
 func (n *RwNode) Advance(nanoseconds int64) { n.bubble.now += nanoseconds }
 
-// passTime advances the clock by a random time of up to a microsecond.
 func (n *RwNode) passTime() { n.Advance(int64(1 + rwNext(&n.schedulerRandom)%1000)) }
 
 // rwSpawn prepares a new goroutine, which may reuse the memory of an old one.
@@ -214,7 +213,6 @@ func rwSpawn(gp *g) {
 	}
 }
 
-// put adds a goroutine to the run queue.
 func (n *RwNode) put(gp *g) {
 	gp.schedlink = n.runnable
 	n.runnable.set(gp)

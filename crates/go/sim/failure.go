@@ -213,7 +213,6 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration) {
 	}
 }
 
-// lockUsers returns the goroutines that have waited for a lock since a time, and those that hold one.
 func (s *scheduler) lockUsers(since int64) (waiters, holders []runtime.RwBlocked) {
 	for _, g := range append(s.node.Blocked(), s.node.Runnable()...) {
 		if g.WaitsForLock && g.Since <= since {

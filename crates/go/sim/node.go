@@ -56,7 +56,6 @@ type Node struct {
 	entries []raftworks.Entry
 }
 
-// callID identifies a call by its sender and its number.
 type callID struct{ from, call uint64 }
 
 // stallRequest is the latest input "stall".
@@ -113,7 +112,6 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 	}
 }
 
-// receive passes a reply to its caller, or serves a request.
 func (n *Node) receive(from uint64, encoded json.RawMessage) {
 	var message envelope
 	if err := json.Unmarshal(encoded, &message); err != nil {
@@ -233,7 +231,6 @@ func (n *Node) setTimer(next int64) {
 	}
 }
 
-// electionTimeout returns the longest election timeout.
 func (n *Node) electionTimeout() time.Duration {
 	return time.Duration(n.Setup.ElectionTimeoutMaxUs) * time.Microsecond
 }
@@ -305,8 +302,8 @@ func (n *Node) endStalls() {
 	n.stall.ended = make(chan struct{})
 }
 
-// skipToElection moves the clock until the server calls or writes, unless it is the leader. Raft is safe
-// with any clock, so this cannot cause a false alarm.
+// skipToElection moves the clock by up to an election timeout. Raft is safe with any clock, so this
+// cannot cause a false alarm.
 func (n *Node) skipToElection() {
 	isLeader := n.status.Role == "leader"
 	calls, writes := n.lastCall, n.lastWrite
@@ -375,7 +372,6 @@ func (n *Node) report(out *raftworks.Reply) {
 	}
 }
 
-// commonPrefix returns the number of entries with which both logs begin.
 func commonPrefix(a, b []raftworks.Entry) int {
 	count := 0
 	for count < min(len(a), len(b)) && isSame(a[count], b[count]) {

@@ -164,7 +164,6 @@ func (s *scheduler) runTests(main func(), start int64) {
 	}
 }
 
-// exitStuck ends the process with a message and the stacks of the goroutines.
 func (s *scheduler) exitStuck(text string) {
 	running := stacks("A goroutine is running", s.node.Runnable())
 	exit(1, text, append(running, s.blockedStacks()...))

@@ -146,7 +146,6 @@ fn constructor(sources: &Overlay) -> Option<&str> {
         .min_by_key(|&name| name != "Make")
 }
 
-/// Returns the name of `function`, the text after a `func`, if it may be the constructor.
 fn constructor_name(function: &str) -> Option<&str> {
     let (signature, _) = function.split_once(')')?;
     let (name, parameters) = signature.split_once('(')?;

@@ -29,31 +29,74 @@ const OWN_QUEUE: &str = "if n := rwNodeOf(gp); n != nil { n.put(gp); return }";
 /// The second argument of `RwLock` is added to the number of locks that the goroutine holds.
 const AT_LOCK: &str = "runtime.RwLock(sys.GetCallerPC(), 1)";
 
+/// Edits, each with the path of its file in the standard library.
+type Group = &'static [(&'static str, Edit)];
+
+const GROUPS: [Group; 8] = [
+    NODES,
+    RUN_QUEUES,
+    SCHEDULING_POINTS,
+    TIME,
+    DETERMINISM,
+    FAILURES,
+    INPUT_AND_OUTPUT,
+    TESTS,
+];
+
+/// Represents nodes and their goroutines in the runtime.
 #[rustfmt::skip]
-const EDITS: &[(&str, Edit)] = &[
+const NODES: Group = &[
     // A node is a synctest bubble, which already has a clock and timers of its own.
-    ("runtime/synctest.go", Replace("type synctestBubble struct {", "type synctestBubble struct { rw *RwNode")),
+    ("runtime/synctest.go", Replace(
+        "type synctestBubble struct {",
+        "type synctestBubble struct { rw *RwNode",
+    )),
+
     // synctest does not count a goroutine that waits for a mutex as blocked, so we do not use its counts.
     ("runtime/synctest.go", Enter("func (bubble *synctestBubble) changegstatus(", NOT_SYNCTEST)),
     ("runtime/synctest.go", Enter("func (bubble *synctestBubble) incActive(", NOT_SYNCTEST)),
     ("runtime/synctest.go", Enter("func (bubble *synctestBubble) decActive(", NOT_SYNCTEST)),
-    // We keep a few facts about each goroutine. The runtime reuses goroutines, so they are reset.
-    ("runtime/runtime2.go", Replace("bubble  *synctestBubble", "bubble  *synctestBubble; rw rwGoroutine")),
-    ("runtime/proc.go", Replace("newg.bubble = callergp.bubble", "newg.bubble = callergp.bubble; rwSpawn(newg)")),
-    ("runtime/proc.go", Enter("func gopark(", "rwPark()")),
 
+    // We keep a few facts about each goroutine. The runtime reuses goroutines, so they are reset.
+    ("runtime/runtime2.go", Replace(
+        "bubble  *synctestBubble",
+        "bubble  *synctestBubble; rw rwGoroutine",
+    )),
+    ("runtime/proc.go", Replace(
+        "newg.bubble = callergp.bubble",
+        "newg.bubble = callergp.bubble; rwSpawn(newg)",
+    )),
+    ("runtime/proc.go", Enter("func gopark(", "rwPark()")),
+];
+
+/// Decides which goroutine runs next.
+#[rustfmt::skip]
+const RUN_QUEUES: Group = &[
     // Each node has its own run queue, and only one node runs at a time.
     ("runtime/proc.go", Enter("func runqput(", OWN_QUEUE)),
     ("runtime/proc.go", Enter("func globrunqput(", OWN_QUEUE)),
-    ("runtime/proc.go", Enter("func findRunnable(", "if rwScheduling { return rwCurrent.pick(), false, false }")),
+    ("runtime/proc.go", Enter(
+        "func findRunnable(",
+        "if rwScheduling { return rwCurrent.pick(), false, false }",
+    )),
+
     // Real time must not preempt a goroutine, except to give up on a step that does not end.
     ("runtime/proc.go", Enter("func retake(", "if rwWatch() { return 0 }")),
+
     // Endless recursion is reported in the same way.
-    ("runtime/stack.go", Replace("casgstatus(gp, _Gcopystack, _Grunning)", "casgstatus(gp, _Gcopystack, _Grunning); rwStackGrew(gp)")),
+    ("runtime/stack.go", Replace(
+        "casgstatus(gp, _Gcopystack, _Grunning)",
+        "casgstatus(gp, _Gcopystack, _Grunning); rwStackGrew(gp)",
+    )),
+
     // A second thread, or the workers of the garbage collector, would bypass that queue.
     ("runtime/debug.go", Enter("func GOMAXPROCS(", "if RwInNode() { return 1 }")),
     ("runtime/mgc.go", Enter("func GC(", "if RwInNode() { return }")),
+];
 
+/// Hooks into channels, locks and yields.
+#[rustfmt::skip]
+const SCHEDULING_POINTS: Group = &[
     // The scheduling points, at which a goroutine may yield or stall.
     ("runtime/chan.go", Enter("func chansend1(", AT_CHANNEL)),
     ("runtime/chan.go", Enter("func chanrecv1(", AT_CHANNEL)),
@@ -62,9 +105,11 @@ const EDITS: &[(&str, Edit)] = &[
     ("runtime/chan.go", Enter("func selectnbrecv(", AT_CHANNEL)),
     ("runtime/select.go", Enter("func selectgo(", AT_CHANNEL)),
     ("runtime/proc.go", Enter("func Gosched(", "rwPoint(sys.GetCallerPC(), RwYield)")),
+
     // A report on a channel's messages names the lines that sent them.
     ("runtime/chan.go", Enter("func send(", "rwHandOver(getg(), sg.g)")),
     ("runtime/chan.go", Enter("func recv(", "rwHandOver(sg.g, getg())")),
+
     // Locks are scheduling points too, and are counted. RWMutex.Lock takes a Mutex, which counts it.
     ("sync/mutex.go", Import("runtime")),
     ("sync/mutex.go", Import("internal/runtime/sys")),
@@ -75,9 +120,17 @@ const EDITS: &[(&str, Edit)] = &[
     ("sync/rwmutex.go", Enter("func (rw *RWMutex) Lock(", "runtime.RwLock(sys.GetCallerPC(), 0)")),
     ("sync/rwmutex.go", Enter("func (rw *RWMutex) RLock(", AT_LOCK)),
     ("sync/rwmutex.go", Enter("func (rw *RWMutex) RUnlock(", "runtime.RwUnlock()")),
-    // A mutex becomes fair after a goroutine has waited for 1 ms.
-    ("runtime/sema.go", Enter("func internal_sync_nanotime(", "if RwInNode() { return getg().bubble.now }")),
 
+    // A mutex becomes fair after a goroutine has waited for 1 ms.
+    ("runtime/sema.go", Enter(
+        "func internal_sync_nanotime(",
+        "if RwInNode() { return getg().bubble.now }",
+    )),
+];
+
+/// Adjusts how a node's time passes.
+#[rustfmt::skip]
+const TIME: Group = &[
     // In a test, polling and encoding take time, as scheduling points do.
     ("runtime/time.go", Replace("sec = bubble.now / (", "RwPoll(); sec = bubble.now / (")),
     ("sync/mutex.go", Enter("func (m *Mutex) TryLock(", "runtime.RwPoll()")),
@@ -85,66 +138,149 @@ const EDITS: &[(&str, Edit)] = &[
     ("context/context.go", Import("runtime")),
     ("context/context.go", Enter("func (c *cancelCtx) Err(", "runtime.RwPoll()")),
     ("encoding/gob/encoder.go", Import("runtime")),
-    ("encoding/gob/encoder.go", Enter("func (enc *Encoder) writeMessage(", "runtime.RwCountEncoded(b.Len())")),
+    ("encoding/gob/encoder.go", Enter(
+        "func (enc *Encoder) writeMessage(",
+        "runtime.RwCountEncoded(b.Len())",
+    )),
 
     // On a real clock, the deadline has always passed when a timer fires, and code relies on that.
-    ("runtime/time.go", Enter("func (t *timer) modify(", "if t.isFake && when < maxWhen { when++ }")),
+    ("runtime/time.go", Enter(
+        "func (t *timer) modify(",
+        "if t.isFake && when < maxWhen { when++ }",
+    )),
+];
 
+/// Removes the differences between two runs with the same seed.
+#[rustfmt::skip]
+const DETERMINISM: Group = &[
     // The node's seed chooses among the ready cases of a select, and among timers that expire together.
-    ("runtime/select.go", Replace("cheaprandn(uint32(norder + 1))", "RwChoose(uint32(norder + 1))")),
+    ("runtime/select.go", Replace(
+        "cheaprandn(uint32(norder + 1))",
+        "RwChoose(uint32(norder + 1))",
+    )),
     ("runtime/time.go", Replace("t.rand = cheaprand()", "t.rand = RwChoose(1 << 31)")),
+
     // A select would make that choice for its timers in the order of their addresses.
     ("runtime/select.go", Replace("blockTimerChan(c)", "")),
-    ("runtime/select.go", Replace("nextp = &gp.waiting", "nextp = &gp.waiting; for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }")),
+    ("runtime/select.go", Replace(
+        "nextp = &gp.waiting",
+        "nextp = &gp.waiting; \
+         for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }",
+    )),
+
     // The order of a map depends on the hash keys of the process, and on `rand`. That is constant within a
     // step, because a cache that an earlier node has filled would shift a stream of numbers.
-    ("runtime/rand.go", Replace("globalRand.state.Init(*seed)", "globalRand.state.Init([32]byte{1})")),
-    ("runtime/rand.go", Enter("func rand(", "if n := rwNodeOf(getg()); n != nil { return rwMix(n.seed + n.step) }")),
+    ("runtime/rand.go", Replace(
+        "globalRand.state.Init(*seed)",
+        "globalRand.state.Init([32]byte{1})",
+    )),
+    ("runtime/rand.go", Enter(
+        "func rand(",
+        "if n := rwNodeOf(getg()); n != nil { return rwMix(n.seed + n.step) }",
+    )),
+
     // It also depends on the addresses of keys that are pointers.
-    ("internal/runtime/maps/runtime_fast64.go", Enter("func runtime_mapassign_fast64ptr(", "if RwKeyOrder != nil { RwKeyOrder.Record(key) }")),
+    ("internal/runtime/maps/runtime_fast64.go", Enter(
+        "func runtime_mapassign_fast64ptr(",
+        "if RwKeyOrder != nil { RwKeyOrder.Record(key) }",
+    )),
     ("internal/runtime/maps/table.go", Enter("func (it *Iter) Next(", "if it.rwNext() { return }")),
+
     // Each node has its own random numbers. A generator in a package variable would be shared.
     ("math/rand/rand.go", Import("runtime")),
     ("math/rand/rand.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwRand")),
     ("math/rand/rand.go", Enter("func globalRand(", "if true { return New(&runtimeSource{}) }")),
     ("math/rand/rand.go", Enter("func Seed(", "if true { return }")),
-    ("math/rand/rand.go", Enter("func NewSource(", "if !runtime.RwInNode() { return &runtimeSource{} }")),
+    ("math/rand/rand.go", Enter(
+        "func NewSource(",
+        "if !runtime.RwInNode() { return &runtimeSource{} }",
+    )),
     ("math/rand/rand.go", Enter("func (*runtimeSource) Seed(", "if true { return }")),
     ("math/rand/v2/rand.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwRand")),
     ("crypto/internal/fips140/drbg/rand.go", Import("runtime")),
-    ("crypto/internal/fips140/drbg/rand.go", Enter("func Read(", "if runtime.RwInNode() { for i := range b { b[i] = byte(runtime.RwRand()) }; return }")),
-    // A logger often measures time from the start of the program.
-    ("runtime/time.go", Enter("func time_runtimeNow(", "if getg().bubble == nil { return RwEpochSeconds, 0, 0 }")),
+    ("crypto/internal/fips140/drbg/rand.go", Enter(
+        "func Read(",
+        "if runtime.RwInNode() { for i := range b { b[i] = byte(runtime.RwRand()) }; return }",
+    )),
 
+    // A logger often measures time from the start of the program.
+    ("runtime/time.go", Enter(
+        "func time_runtimeNow(",
+        "if getg().bubble == nil { return RwEpochSeconds, 0, 0 }",
+    )),
+];
+
+/// Contains the failures of a node.
+#[rustfmt::skip]
+const FAILURES: Group = &[
     // A panic, a misused lock or an exit ends only the node.
-    ("runtime/panic.go", Replace("\tpreprintpanics(&p)\n", "\tif RwInNode() { runningPanicDefers.Add(-1); RwFail(e) }; preprintpanics(&p)\n")),
+    ("runtime/panic.go", Replace(
+        "\tpreprintpanics(&p)\n",
+        "\tif RwInNode() { runningPanicDefers.Add(-1); RwFail(e) }; preprintpanics(&p)\n",
+    )),
     ("runtime/panic.go", Enter("func sync_fatal(", "RwFail(s)")),
     ("runtime/panic.go", Enter("func internal_sync_fatal(", "RwFail(s)")),
-    ("os/proc.go", Enter("func Exit(", "if !runtime.RwMayExit { runtime.RwFail(\"os.Exit or log.Fatal was called\") }")),
+    ("os/proc.go", Enter(
+        "func Exit(",
+        "if !runtime.RwMayExit { runtime.RwFail(\"os.Exit or log.Fatal was called\") }",
+    )),
+];
+
+/// Guards files, sockets, processes and the standard streams.
+#[rustfmt::skip]
+const INPUT_AND_OUTPUT: Group = &[
     // Real files, sockets and processes are not simulated.
     ("os/file.go", Enter("func OpenFile(", "runtime.RwUse(\"a real file\")")),
     ("os/exec.go", Enter("func StartProcess(", "runtime.RwUse(\"another process\")")),
     ("net/sock_posix.go", Import("runtime")),
     ("net/sock_posix.go", Enter("func socket(", "runtime.RwUse(\"a real socket\")")),
-    // A lab writes files only to log.
-    ("os/file.go", Replace("runtime.RwUse(", "if RwLogsToStderr && flag&(O_WRONLY|O_RDWR) != 0 { return Stderr, nil }; runtime.RwUse(")),
+
+    // A lab writes files only to log. This extends the statement inserted into `OpenFile` above.
+    ("os/file.go", Replace(
+        "runtime.RwUse(",
+        "if RwLogsToStderr && flag&(O_WRONLY|O_RDWR) != 0 { return Stderr, nil }; runtime.RwUse(",
+    )),
     ("os/file.go", Replace("func OpenFile(", "var RwLogsToStderr bool; func OpenFile(")),
-    ("os/file_posix.go", Enter("func (f *File) Close(", "if RwLogsToStderr && f == Stderr { return nil }")),
+    ("os/file_posix.go", Enter(
+        "func (f *File) Close(",
+        "if RwLogsToStderr && f == Stderr { return nil }",
+    )),
+
     // Standard output carries the protocol, and a logger may capture os.Stdout before our code runs.
-    ("os/file.go", Replace("NewFile(uintptr(syscall.Stdout), ", "NewFile(uintptr(syscall.Stderr), ")),
+    ("os/file.go", Replace(
+        "NewFile(uintptr(syscall.Stdout), ",
+        "NewFile(uintptr(syscall.Stderr), ",
+    )),
+
     // A loop that prints would reach the protocol's limit on output before we could show its stack.
-    ("os/file.go", Enter("func (f *File) Write(", "if f != nil && runtime.RwDropsOutput(f.name, len(b)) { return len(b), nil }")),
+    ("os/file.go", Enter(
+        "func (f *File) Write(",
+        "if f != nil && runtime.RwDropsOutput(f.name, len(b)) { return len(b), nil }",
+    )),
+
     // A tester's temporary files outlive the run, so their names must not follow from the seed.
     ("os/tempfile.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwUnseededRand")),
+];
+
+/// Runs a package's tests.
+#[rustfmt::skip]
+const TESTS: Group = &[
     // Tests run in a node, together with their TestMain. That may call os.Exit, but a test may not.
-    ("runtime/proc.go", Replace("fn := main_main", "if RwRunMain != nil { RwRunMain(main_main) }; fn := main_main")),
-    ("testing/testing.go", Enter("func (m *M) Run(", "runtime.RwMayExit = false; defer func() { runtime.RwMayExit = true; if code != 0 { runtime.RwTestsFailed() } }()")),
+    ("runtime/proc.go", Replace(
+        "fn := main_main",
+        "if RwRunMain != nil { RwRunMain(main_main) }; fn := main_main",
+    )),
+    ("testing/testing.go", Enter(
+        "func (m *M) Run(",
+        "runtime.RwMayExit = false; \
+         defer func() { runtime.RwMayExit = true; if code != 0 { runtime.RwTestsFailed() } }()",
+    )),
 ];
 
 /// Returns the new text of each edited file in the standard library at `source`.
 pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> {
     let mut files = BTreeMap::new();
-    for (name, edit) in EDITS {
+    for (name, edit) in GROUPS.into_iter().flatten() {
         let path = source.join(name);
         let text = match files.remove(&path) {
             Some(edited) => edited,
@@ -168,7 +304,6 @@ pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> 
     Ok(files)
 }
 
-/// Returns `None` unless `old` occurs exactly once.
 pub(crate) fn replace_once(text: &str, old: &str, new: &str) -> Option<String> {
     (text.matches(old).count() == 1).then(|| text.replace(old, new))
 }

@@ -9,7 +9,8 @@ use raftworks_sim::external::{
 /// An implementation that declares `capabilities` in place of its own.
 ///
 /// If the capabilities name the library's fixed timeouts, each node's clock is scaled so that those
-/// fit the scenario. A `Declared` may wrap another with the same timeouts: the inner scale is then 1.
+/// fit the scenario. A `Declared` may wrap another with the same timeouts: the inner scale is then
+/// 1.
 pub(crate) struct Declared {
     pub(crate) inner: External,
     pub(crate) capabilities: Capabilities,

@@ -8,7 +8,8 @@ use std::sync::Once;
 use raftworks_sim::external::{NodeError, NodeErrorKind};
 
 thread_local! {
-    /// Whether this thread is inside [`catch`], where the hook stores a panic instead of printing it.
+    /// Whether this thread is inside [`catch`], where the hook stores a panic instead of printing
+    /// it.
     static CATCHING: Cell<bool> = const { Cell::new(false) };
     /// The latest panic that the hook has stored, until [`catch`] takes it.
     static CAUGHT: RefCell<Option<NodeError>> = const { RefCell::new(None) };

@@ -21,7 +21,6 @@ fn never_campaigns_again() -> Tampered {
     }
 }
 
-/// Returns our core behind an adapter that drops every write.
 fn loses_writes() -> Tampered {
     Tampered {
         drops: |_, input| matches!(input, Input::Propose(_)),
@@ -29,7 +28,6 @@ fn loses_writes() -> Tampered {
     }
 }
 
-/// Returns our core behind an adapter that drops every `Input::Read`.
 fn loses_reads() -> Tampered {
     Tampered {
         drops: |_, input| matches!(input, Input::Read(_)),

@@ -1,7 +1,7 @@
 //! The boundary to the learner's code.
 //!
-//! A [`Program`] holds many *nodes*, each a copy of the code for one server from its start until its
-//! crash. An [`Invocation`] names a node, a handler and its arguments. The reply is JSON text:
+//! A [`Program`] holds many *nodes*, each a copy of the code for one server from its start until
+//! its crash. An [`Invocation`] names a node, a handler and its arguments. The reply is JSON text:
 //!
 //! ```json
 //! {"result": {"term": 1, "voteGranted": true},
@@ -10,8 +10,9 @@
 //! ```
 //!
 //! `effects` lists the calls to `send`, `setTimer`, `save`, `apply`, `answer` and `log`. `state`
-//! also contains `log` if that has changed, and may contain `matchIndex` and `nextIndex`. If the handler
-//! did not return, `failure` replaces `result` and `state`; see [`Crash`](crate::api::Crash).
+//! also contains `log` if that has changed, and may contain `matchIndex` and `nextIndex`. If the
+//! handler did not return, `failure` replaces `result` and `state`; see
+//! [`Crash`](crate::api::Crash).
 
 use std::cell::{Cell, RefCell};
 use std::fmt;

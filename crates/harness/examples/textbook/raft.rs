@@ -132,7 +132,6 @@ impl Raft {
         self.log.len() as u64
     }
 
-    /// Handles the expiry of the timer: a leader sends heartbeats, and any other server campaigns.
     pub(crate) fn time_out(&mut self) {
         self.ready.resets_timer = true;
         if self.role == Role::Leader {

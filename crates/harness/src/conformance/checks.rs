@@ -337,10 +337,18 @@ pub(super) const CHECKS: [Check; 18] = [
         name: "learners",
         applies: |declared| declared.learners && changes_membership(declared),
         scenario: |_| {
-            "servers 5\nmembers 1 2 3 learners 4\nuntil 10s\nat 1s write x=1\n\
-             at 5s every 1s add learner 5\nat 6s write y=2\n\
-             expect x=1 on 4 by 5s\nexpect y=2 on all by 10s\nexpect voters 1 2 3 at 10s"
-                .to_owned()
+            [
+                "servers 5",
+                "members 1 2 3 learners 4",
+                "until 10s",
+                "at 1s write x=1",
+                "at 5s every 1s add learner 5",
+                "at 6s write y=2",
+                "expect x=1 on 4 by 5s",
+                "expect y=2 on all by 10s",
+                "expect voters 1 2 3 at 10s",
+            ]
+            .join("\n")
         },
         advice: "The servers in `Setup::learners` and those that `Change::AddLearner` adds must \
                  receive the log without becoming voters.",

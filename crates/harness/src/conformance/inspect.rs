@@ -1,7 +1,7 @@
 //! Finds specific mistakes of an adapter in the recorded steps of the conformance scenarios.
 //!
-//! Each `pub(super)` function belongs to one scenario in `checks`, whose times and servers it relies
-//! on. It receives one trial per seed, and returns the first mistake that it finds.
+//! Each `pub(super)` function belongs to one scenario in `checks`, whose times and servers it
+//! relies on. It receives one trial per seed, and returns the first mistake that it finds.
 
 use std::ops::Range;
 

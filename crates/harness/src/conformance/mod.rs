@@ -5,16 +5,18 @@
 //!
 //! - `checks`: the scenarios, and the advice for each.
 //! - `inspect`: finds specific mistakes in the recorded steps of a run.
+//! - `advice`: words the advice for a failure.
 
+mod advice;
 mod checks;
 mod inspect;
 
-use raftworks_check::Property;
 use raftworks_fuzz::external;
 use raftworks_fuzz::external::FailureKind;
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, MembershipModel, NodeErrorKind};
 
+use self::advice::{general_advice, in_own_names};
 use self::checks::{CHECKS, Check};
 use self::inspect::Mistake;
 use crate::trial::Trial;
@@ -28,11 +30,23 @@ const NONDETERMINISM: Mistake = Mistake {
     advice: "Failures can be shrunk and reproduced only if the node is deterministic.",
 };
 
-/// A mistake, with the kind of error under which the report lists it.
 #[derive(Clone, Copy)]
 struct Finding {
     kind: NodeErrorKind,
     mistake: Mistake,
+}
+
+impl Finding {
+    fn to_failure(self, harness: &Harness, trial: &Trial) -> external::Failure {
+        external::Failure {
+            kind: FailureKind::Error(self.kind),
+            event: trial.result.events,
+            time: trial.scenario.until,
+            detail: in_own_names(harness, self.mistake.detail),
+            cause: None,
+            explanation: None,
+        }
+    }
 }
 
 impl Harness {
@@ -51,7 +65,7 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     let harness = harness.clone().shrink_runs(0);
     let applies = |check: &&Check| {
         (check.applies)(&capabilities)
-            && capabilities.supports_size(scenario(check, &capabilities).cluster.servers)
+            && capabilities.supports_size(build_scenario(check, &capabilities).cluster.servers)
     };
     for check in CHECKS.iter().filter(applies) {
         match run_check(&harness, check, report)? {
@@ -110,17 +124,9 @@ fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'stat
 fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Verdict, String> {
     let mut trials = run_trials(harness, check)?;
     let finding = find_mistake(harness, check, &trials);
-    if let Some(Finding { kind, mistake }) = finding {
+    if let Some(finding) = finding {
         // The mistake shows in the runs as a whole, so the first one stands for them.
-        let first = &mut trials[0];
-        first.result.failure = Some(external::Failure {
-            kind: FailureKind::Error(kind),
-            event: first.result.events,
-            time: first.scenario.until,
-            detail: in_own_names(harness, mistake.detail),
-            cause: None,
-            explanation: None,
-        });
+        trials[0].result.failure = Some(finding.to_failure(harness, &trials[0]));
     }
 
     let mut verdicts = VerdictCounts::default();
@@ -150,42 +156,6 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
     Ok(verdicts.verdict())
 }
 
-/// Returns `text`, which names parts of the Rust API, with the protocol's names if the command line
-/// tests a program. For example, `Input::LeaseRead` becomes `lease_read`.
-fn in_own_names(harness: &Harness, text: &str) -> String {
-    if harness.run_command.is_none() {
-        return text.to_owned();
-    }
-    let text = text.replace("`Io::applied`", "the last applied index");
-
-    // Every second part is an identifier in backticks. The prose between them stays as it is.
-    let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
-    for identifier in parts.iter_mut().skip(1).step_by(2) {
-        *identifier = protocol_name(identifier);
-    }
-    parts.join("`")
-}
-
-/// Returns the protocol's name for a part of the Rust API, and any other text unchanged.
-fn protocol_name(name: &str) -> String {
-    let member = match (name, name.split_once("::")) {
-        ("Setup", _) => "start",
-        ("describe", _) => "info",
-        ("entry", _) => "log",
-        (_, Some((_, member))) => member,
-        _ => return name.to_owned(),
-    };
-
-    let mut snake_case = String::new();
-    for character in member.chars() {
-        if character.is_ascii_uppercase() && !snake_case.is_empty() {
-            snake_case.push('_');
-        }
-        snake_case.push(character.to_ascii_lowercase());
-    }
-    snake_case
-}
-
 /// Returns the advice for a check that failed with `kind`, although its runs showed no mistake.
 fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<String, String> {
     // An adapter that misreports its state soon causes a violation, which ends the run. Only a
@@ -198,10 +168,14 @@ fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<Stri
             return Ok(format!("The check also found that {detail}. {advice}"));
         }
     }
-    Ok(advice(check, kind, &harness.implementation.capabilities()))
+    Ok(general_advice(
+        check,
+        kind,
+        &harness.implementation.capabilities(),
+    ))
 }
 
-fn scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
+fn build_scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
     let text = (check.scenario)(capabilities);
     let mut scenario = Scenario::parse(&text).expect("the built-in scenarios are valid");
     capabilities.fit_latencies(&mut scenario.cluster);
@@ -209,7 +183,7 @@ fn scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
 }
 
 fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {
-    let scenario = scenario(check, &harness.implementation.capabilities());
+    let scenario = build_scenario(check, &harness.implementation.capabilities());
     let with_seed = |seed| {
         harness.attach(&Scenario {
             seed,
@@ -244,86 +218,4 @@ fn find_mistake(harness: &Harness, check: &Check, trials: &[Trial]) -> Option<Fi
         });
     }
     None
-}
-
-/// Returns the advice for a failure whose cause is unknown.
-fn advice(check: &Check, kind: &FailureKind, capabilities: &Capabilities) -> String {
-    let usual_mistake = match kind {
-        FailureKind::Violation(property) => violation_advice(*property, capabilities),
-        _ => None,
-    };
-    let cause = usual_mistake.map_or(String::new(), |cause| format!("{cause} "));
-    format!(
-        "The cause may be in the adapter, so check the following. {cause}{} If the adapter does \
-         all this, you may have found a bug in the library.",
-        check.advice
-    )
-}
-
-/// Returns the mistake in an adapter that usually makes a correct library violate `property`.
-fn violation_advice(property: Property, capabilities: &Capabilities) -> Option<&'static str> {
-    Some(match property {
-        Property::TermMonotonicity if !capabilities.persistence => {
-            "Report the library's current term."
-        }
-        Property::AckTruthful | Property::CommitJustified | Property::MatchTruthful
-            if !capabilities.persistence =>
-        {
-            "Report the library's own log and indexes, all counted from 1."
-        }
-        Property::StateMachineSafety if !capabilities.reports_log => {
-            "Pass each entry's index to `Io::apply`, and the number from `Input::Propose` as the \
-             command."
-        }
-        Property::VoteDurable | Property::TermMonotonicity => {
-            "Write the term and vote, and sync them before sending the messages that depend on them."
-        }
-        Property::AckTruthful | Property::CommitJustified | Property::MatchTruthful => {
-            "Write new entries, and sync them before acknowledging or counting them. Check the \
-             reported commit and match indexes too."
-        }
-        Property::OneVotePerTerm | Property::UpToDateVote | Property::LeadershipQuorum => {
-            "Check that `describe` fills in `RequestVote` and `RequestVoteReply` correctly, and \
-             describes pre-votes as such."
-        }
-        Property::AppendsFromLeaders => {
-            "Check that `describe` fills in `AppendEntries` correctly, and uses `Heartbeat` for a \
-             message without a previous index and term."
-        }
-        Property::LogMatching | Property::LeaderAppendOnly | Property::StateMachineSafety => {
-            "Check that `entry` and `Io::apply` use the same indexes, and the number from \
-             `Input::Propose` as the command."
-        }
-        Property::IndexOrder => {
-            "Apply each committed entry once and in order, and report the current `commit_index` \
-             and `last_index`. A reported log must have the applied commands at the same indexes."
-        }
-        Property::RunsOn => {
-            "Set the timer to a time in the future, and do not send messages in an endless loop."
-        }
-        _ => return None,
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn advice_fits_the_declared_capabilities() {
-        let none = Capabilities::NONE;
-        for check in CHECKS.iter().filter(|check| (check.applies)(&none)) {
-            for property in [
-                Property::TermMonotonicity,
-                Property::CommitJustified,
-                Property::StateMachineSafety,
-            ] {
-                let text = advice(check, &FailureKind::Violation(property), &none);
-                assert!(
-                    !text.contains("sync") && !text.contains("`entry`"),
-                    "{text}"
-                );
-            }
-        }
-    }
 }

@@ -1,10 +1,11 @@
 //! Looks for a violated guarantee behind a broken rule.
 //!
-//! A *guarantee* holds for every correct design, and its violation is *harm*. A *rule* describes how
-//! the paper achieves the guarantees, so another design may break it safely.
+//! A *guarantee* holds for every correct design, and its violation is *harm*. A *rule* describes
+//! how the paper achieves the guarantees, so another design may break it safely.
 //!
-//! A run that breaks a rule is repeated, and continues past all rules this time. If that shows no
-//! harm, the report uses the first run, which ends in the state that broke the rule.
+//! By default, a run that breaks a rule is repeated, and continues past all rules this time. Unless
+//! that shows harm or a process error, the report uses the first run, which ends in the state that
+//! broke the rule.
 
 use raftworks_fuzz::external::{FailureKind, Filter, Outcome};
 

@@ -2,14 +2,20 @@
 //!
 //! - `environment`: the variables that override the settings.
 //! - `harm`: continues past a broken rule.
-//! - `investigate`: confirms, shrinks and saves a failure.
+//! - `search`: runs a range of seeds.
+//! - `investigate`: confirms a failure and reports it.
+//! - `shrink`: makes its scenario smaller.
+//! - `save`: writes its files.
 
 mod environment;
 mod harm;
 mod investigate;
+mod save;
+mod search;
+mod shrink;
 
-use std::io::{self, Write as _};
-use std::ops::{ControlFlow, Range};
+use std::io;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -22,17 +28,18 @@ use raftworks_fuzz::swarm;
 use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 use raftworks_sim::external::{Capabilities, External, Implementation};
 
+use self::search::SearchGoal;
 use crate::declared::Declared;
 use crate::report::{AdapterWording, OnBrokenRule, Report, Wording};
-use crate::trial::{SeedResult, Trial};
+use crate::trial::Trial;
 use crate::{Adapter, Pool, RaftNode};
 
 const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 
 /// Tests one Raft implementation.
 ///
-/// A test returns a [`Report`] even if it cannot run, for example because of an invalid setting. See
-/// [`Report::error`]. A panic in the implementation is reported as a failure.
+/// A test returns a [`Report`] even if it cannot run, for example because of an invalid setting.
+/// See [`Report::error`]. A panic in the implementation is reported as a failure.
 ///
 /// These environment variables override the builder methods of the same names, so that one test
 /// serves for quick checks, triage and long campaigns:
@@ -64,22 +71,14 @@ pub struct Harness {
     stop: Arc<AtomicBool>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SearchGoal {
-    /// Find one failure, and investigate it.
-    FindFailure,
-    /// Run all seeds, and only count their failures.
-    CountFailures,
-}
-
 /// Settings.
 impl Harness {
     /// The seeds of a search for which neither seeds nor a time limit are set.
     pub const DEFAULT_SEEDS: Range<u64> = 0..20_000;
     /// The time limit of such a search.
     pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
-    /// The number of seeds that such a search runs even after its time limit, so that a slow machine
-    /// does not miss an early failure.
+    /// The number of seeds that such a search runs even after its time limit, so that a slow
+    /// machine does not miss an early failure.
     pub const MIN_DEFAULT_SEEDS: u64 = 200;
 
     /// Creates a harness for the adapter `N`.
@@ -113,7 +112,8 @@ impl Harness {
         self
     }
 
-    /// Sets the real time after which a search ends. Shrinking has [its own](Harness::shrink_time_limit).
+    /// Sets the real time after which a search ends. Shrinking has [its
+    /// own](Harness::shrink_time_limit).
     ///
     /// A search that this limit ends before 200 seeds is inconclusive.
     pub fn time_limit(mut self, limit: Duration) -> Harness {
@@ -130,8 +130,8 @@ impl Harness {
     /// Lets each run and the search continue past a known failure. Can be called repeatedly.
     ///
     /// `pattern` is a property's key, such as `log-matching`, or `liveness`, or the key of a
-    /// [`Cause`](crate::Cause), or else any part of a panic's message or location. There, `N` stands
-    /// for the numbers. A run cannot continue past a panic, but the search does.
+    /// [`Cause`](crate::Cause), or else any part of a panic's message or location. There, `N`
+    /// stands for the numbers. A run cannot continue past a panic, but the search does.
     pub fn ignore(mut self, pattern: &str) -> Harness {
         self.filter.ignored.push(pattern.to_owned());
         self
@@ -162,9 +162,9 @@ impl Harness {
         self.stopping_at_rules()
     }
 
-    /// Sets whether a broken [rule](crate::PropertyClass::Rule) ends the test at once, which suits an
-    /// implementation that follows the paper. By default, the test continues to search for a violated
-    /// guarantee. It fails either way.
+    /// Sets whether a broken [rule](crate::PropertyClass::Rule) ends the test at once, which suits
+    /// an implementation that follows the paper. By default, the test continues to search for a
+    /// violated guarantee. It fails either way.
     pub fn fail_fast(mut self, fails_fast: bool) -> Harness {
         self.on_broken_rule = if fails_fast {
             OnBrokenRule::Fail
@@ -190,8 +190,8 @@ impl Harness {
         self
     }
 
-    /// Sets the real time after which shrinking ends with the smallest scenario so far. The default is
-    /// 30 seconds, or up to two minutes while steps are still being removed.
+    /// Sets the real time after which shrinking ends with the smallest scenario so far. The default
+    /// is 30 seconds, or up to two minutes while steps are still being removed.
     pub fn shrink_time_limit(mut self, limit: Duration) -> Harness {
         self.shrink_time_limit = Some(limit);
         self
@@ -217,8 +217,8 @@ impl Harness {
         self
     }
 
-    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that is
-    /// stopped before 200 seeds, or within the range of [`seeds`](Harness::seeds), is inconclusive.
+    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that
+    /// is stopped before 200 seeds, or within the range of [`seeds`](Harness::seeds), cannot pass.
     pub fn stop_flag(mut self, flag: Arc<AtomicBool>) -> Harness {
         self.stop = flag;
         self
@@ -238,7 +238,7 @@ impl Harness {
     }
 
     /// Runs all seeds, and [counts](Report::failure_counts) their failures by kind without
-    /// shrinking any.
+    /// shrinking any. A hang ends the search early.
     pub fn count_failures(&self) -> Report {
         self.test(|harness, report| harness.search(report, SearchGoal::CountFailures))
     }
@@ -288,107 +288,6 @@ impl Harness {
         report.error = result.err();
         report.elapsed = start.elapsed();
         report
-    }
-
-    /// Runs seeds in parallel, and adds them to `report` in order, until the search must end.
-    fn search(&self, report: &mut Report, goal: SearchGoal) -> Result<(), String> {
-        let seeds = self.seed_range()?;
-        let seed_count = seeds.end - seeds.start;
-        report.first_seed = Some(seeds.start);
-        report.quota.minimum = Harness::MIN_DEFAULT_SEEDS.min(seed_count);
-
-        let has_failure = Arc::new(AtomicBool::new(false));
-        let run = {
-            let harness = self.clone();
-            let has_failure = Arc::clone(&has_failure);
-            move |seed| harness.search_seed(seed, goal, &has_failure)
-        };
-
-        let start = Instant::now();
-        let mut failed = None;
-        let searched = self.pool.run(seeds, run, |_, (result, trial)| {
-            report.add(&result);
-
-            // A broken rule does not end a search for harm. Keep the first one, until a failure
-            // that does end the search replaces it.
-            let mut is_final = false;
-            if goal == SearchGoal::FindFailure
-                && let Some(failure) = &result.failure
-            {
-                is_final = self.stops_at(&failure.kind);
-                let is_first = !has_failure.swap(true, Ordering::Relaxed);
-                if is_first && let Some(announcement) = Harness::announcement(&result) {
-                    // Unlike `eprintln!`, this shows during a test.
-                    _ = writeln!(io::stderr(), "{announcement}");
-                }
-                if is_first || is_final {
-                    failed = trial;
-                }
-            }
-
-            let is_late = self.is_out_of_time(report.seeds(), start.elapsed());
-            if is_final || is_late || self.is_stopped() {
-                // A time limit is a planned end, but an interruption leaves the range unfinished.
-                if self.seeds.is_some() && self.is_stopped() {
-                    report.quota.missing = seed_count - report.seeds();
-                }
-                return ControlFlow::Break(());
-            }
-            ControlFlow::Continue(())
-        });
-
-        // The hung thread still holds its run, so the report needs a second one.
-        if let Err(hang) = searched {
-            let harness = self.clone();
-            let seed = hang.job;
-            let trial = self.replay_hang(hang, move || harness.run_seed(seed))?;
-            report.add(&trial.result);
-            failed = Some(trial);
-        }
-
-        if let Some(trial) = failed {
-            self.investigate(&trial, report);
-        }
-        Ok(())
-    }
-
-    fn seed_range(&self) -> Result<Range<u64>, String> {
-        let seeds = match (self.seeds.clone(), self.time_limit) {
-            (Some(seeds), _) => seeds,
-            (None, Some(_)) => 0..u64::MAX,
-            (None, None) => Harness::DEFAULT_SEEDS,
-        };
-        if seeds.is_empty() {
-            return Err(format!("the seed range {seeds:?} is empty"));
-        }
-        Ok(seeds)
-    }
-
-    /// Runs one seed of a search. `has_failure` tells whether an earlier seed is known to fail.
-    fn search_seed(
-        &self,
-        seed: u64,
-        goal: SearchGoal,
-        has_failure: &AtomicBool,
-    ) -> (SeedResult, Option<Trial>) {
-        let outcome = self.generate(seed);
-
-        // Copying a whole run is expensive, so keep it only if it may be investigated.
-        let is_needed = goal == SearchGoal::FindFailure
-            && outcome.failure.as_ref().is_some_and(|failure| {
-                self.stops_at(&failure.kind) || !has_failure.load(Ordering::Relaxed)
-            });
-        let trial = is_needed.then(|| Trial::new(&outcome));
-        (SeedResult::new(&outcome), trial)
-    }
-
-    /// Returns whether a search that has run this many `seeds` in the time `elapsed` must end.
-    pub fn is_out_of_time(&self, seeds: u64, elapsed: Duration) -> bool {
-        match self.time_limit {
-            Some(limit) => elapsed >= limit,
-            None if self.seeds.is_some() => false,
-            None => seeds >= Harness::MIN_DEFAULT_SEEDS && elapsed >= Harness::DEFAULT_TIME_LIMIT,
-        }
     }
 
     pub(crate) fn is_stopped(&self) -> bool {

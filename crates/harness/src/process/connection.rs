@@ -95,7 +95,7 @@ impl Connection {
 
         let timeout = command.reply_timeout.saturating_mul(HANDSHAKE_FACTOR);
         let hello = connection
-            .exchange(&Request::hello(), timeout, wire::hello)
+            .exchange(&Request::hello(), timeout, wire::decode_hello)
             .map_err(|failure| StartError::Handshake(failure.error.message))?;
         if hello.api == api {
             return Ok((connection, hello));
@@ -122,9 +122,10 @@ impl Connection {
         let stdout = tree.child.stdout.take().expect("it is piped");
         let stderr = tree.child.stderr.take().expect("it is piped");
 
-        let (inputs, to_write) = mpsc::channel();
-        let (read, replies) = mpsc::channel();
-        thread::Builder::new().spawn(move || relay(stdin, stdout, &to_write, &read))?;
+        let (inputs, input_receiver) = mpsc::channel();
+        let (reply_sender, replies) = mpsc::channel();
+        thread::Builder::new()
+            .spawn(move || relay(stdin, stdout, &input_receiver, &reply_sender))?;
 
         Ok(Connection {
             command: command.clone(),
@@ -193,7 +194,7 @@ impl Connection {
         if !line.ends_with(b"\n") {
             return Err(self.fail_unfinished(&input, &line));
         }
-        wire::reply(&line, self.seq)
+        wire::parse_reply(&line, self.seq)
             .and_then(decode)
             .map_err(|problem| self.fail(&problem, &input, &line).into())
     }
@@ -282,7 +283,8 @@ impl Drop for Connection {
     }
 }
 
-/// Returns the name of the signal that ended a process, if it is one that a program's own bug raises.
+/// Returns the name of the signal that ended a process, if it is one that a program's own bug
+/// raises.
 #[cfg(unix)]
 fn crash_signal(status: ExitStatus) -> Option<&'static str> {
     // These numbers are the same on every Unix.

@@ -102,8 +102,6 @@ impl Program {
     }
 }
 
-/// Returns the current thread's process, or else takes over one that has no nodes.
-/// Removes failed processes from the pool first.
 fn reuse(pool: &mut Vec<PooledProcess>) -> Option<SharedConnection> {
     let thread = thread::current().id();
 
@@ -172,7 +170,6 @@ struct RemoteNode {
     connection: SharedConnection,
     number: u64,
     capabilities: Capabilities,
-    /// The status that the node last reported.
     status: Status,
 }
 

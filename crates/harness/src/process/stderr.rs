@@ -86,7 +86,6 @@ impl Shared {
         }
     }
 
-    /// Adds `line` to the tail, in place of another line if the tail is full.
     fn keep(&self, line: String) {
         let mut lines = lock(&self.lines);
         let earlier_recent_lines = self.recent_lines.fetch_add(1, Ordering::Relaxed);

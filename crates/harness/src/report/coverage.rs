@@ -1,16 +1,17 @@
-//! Says what a report covers: the checks that ran, and for each other check the reason and the remedy.
+//! Says what a report covers: the checks that ran, and for each other check the reason and the
+//! remedy.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
-use raftworks_check::liveness::{self, Excuse};
+use raftworks_check::liveness;
 use raftworks_check::{PROPERTIES, Property, Requirement};
 use raftworks_fuzz::external::FailureKind;
 use raftworks_sim::external::MembershipModel;
 
 use super::{Report, Unchecked};
 use crate::layout::write_wrapped;
-use crate::tally::{Gap, counted};
+use crate::tally::Gap;
 use crate::trial::needs_state_machines;
 
 #[derive(Clone, Copy)]
@@ -48,7 +49,7 @@ const MESSAGE_RULES: [Property; 6] = [
     Property::AppendsFromLeaders,
 ];
 /// The number of seeds that are sure to exercise those rules.
-const ENOUGH_SEEDS: u64 = 10;
+const MESSAGE_RULE_SEEDS: u64 = 10;
 /// The number of seeds that are sure to use each declared feature.
 const FEATURE_SEEDS: u64 = 50;
 
@@ -76,7 +77,7 @@ impl Report {
 
     fn unchecked_among(&self, checks: impl Iterator<Item = Check>) -> Vec<(&'static str, String)> {
         // A short search may miss a feature by chance.
-        let features = if self.seeds() >= FEATURE_SEEDS {
+        let unused_features = if self.seeds() >= FEATURE_SEEDS {
             self.unused_features()
         } else {
             Vec::new()
@@ -85,7 +86,7 @@ impl Report {
         checks
             .filter(|&check| !self.is_checked(check))
             .map(|check| (check.name(), self.reason_not_checked(check)))
-            .chain(features)
+            .chain(unused_features)
             .map(|(name, reason)| (name, self.wording.unchecked(reason)))
             .collect()
     }
@@ -134,21 +135,21 @@ impl Report {
         let declared = &self.capabilities;
         let shows_changes =
             declared.membership != MembershipModel::Fixed && declared.reports_status;
-        let lacks = |effect| self.coverage.get("effect", effect, "") == Some(0);
-        let needs =
+        let never_saw = |effect| self.coverage.get("effect", effect, "") == Some(0);
+        let must_check =
             |guarantee| !declared.elections_only && !self.is_turned_off(Check::Safety(guarantee));
 
         let mut unused = Vec::new();
-        if needs(Property::Linearizability) && declared.reads && lacks("read-answered") {
+        if must_check(Property::Linearizability) && declared.reads && never_saw("read-answered") {
             unused.push(("Linearizability with `reads`", Unchecked::UnusedReads));
         }
-        if needs(Property::StateMachineSafety) && declared.snapshots && lacks("restored") {
+        if must_check(Property::StateMachineSafety) && declared.snapshots && never_saw("restored") {
             unused.push((
                 "State Machine Safety with `snapshots`",
                 Unchecked::UnusedSnapshots,
             ));
         }
-        if needs(Property::StateMachineSafety) && shows_changes && !self.changed_voters {
+        if must_check(Property::StateMachineSafety) && shows_changes && !self.changed_voters {
             unused.push((
                 "State Machine Safety with `membership`",
                 Unchecked::UnusedMembership,
@@ -179,7 +180,7 @@ impl Report {
                 | Requirement::Progress,
             ) => 0,
             // A field that is not described turns a check off too.
-            None if check.is_message_rule() && !self.is_checked(check) => ENOUGH_SEEDS,
+            None if check.is_message_rule() && !self.is_checked(check) => MESSAGE_RULE_SEEDS,
             _ => return None,
         };
         Some(Gap {
@@ -207,52 +208,6 @@ impl Report {
         self.write_waivers(f)
     }
 
-    /// Lists the failures that the user has excluded, and the checks that some runs did not have to
-    /// pass.
-    fn write_waivers(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let waivers = self.waivers();
-        if !waivers.is_empty() {
-            writeln!(f, "Waived:")?;
-        }
-        for (subject, reason) in waivers {
-            write_wrapped(f, "  ", &subject)?;
-            write_wrapped(f, "    ", reason)?;
-        }
-        Ok(())
-    }
-
-    /// Returns the subject of each waiver, and the reason for it.
-    fn waivers(&self) -> Vec<(String, &'static str)> {
-        let mut waivers = Vec::new();
-        if let Some(only) = self.filter.only {
-            let reason = "You selected one property. Select none to test them all.";
-            waivers.push((format!("Everything but {}", only.name()), reason));
-        }
-        for pattern in self.excluded_patterns() {
-            let reason = "You excluded these failures. Remove the pattern to make them count.";
-            waivers.push((format!("\"{pattern}\""), reason));
-        }
-
-        let runs = counted(self.seeds(), "run");
-        for (&excuse, count) in &self.excused {
-            waivers.push((format!("Recovery in {count} of {runs}"), explain(excuse)));
-        }
-        if self.runs_with_data_loss > 0 {
-            let count = self.runs_with_data_loss;
-            let reason = "The scenario wiped or rolled back a disk. Even a correct Raft can then \
-                          lose an acknowledged command. Remove that step to check for such a loss.";
-            waivers.push((
-                format!("Acknowledged commands in {count} of {runs}"),
-                reason,
-            ));
-        }
-        waivers
-    }
-
-    fn excluded_patterns(&self) -> impl Iterator<Item = &String> {
-        self.filter.ignored.iter().chain(&self.filter.set_aside)
-    }
-
     /// Returns whether the user has excluded every failure of `check`.
     fn is_turned_off(&self, check: Check) -> bool {
         if self
@@ -270,9 +225,9 @@ impl Report {
 
     fn is_violated(&self, check: Check) -> bool {
         let mut kinds = self
-            .counts
+            .failure_counts
             .iter()
-            .chain(&self.ignored)
+            .chain(&self.ignored_counts)
             .map(|count| &count.kind);
         let Check::Safety(property) = check else {
             return kinds.any(|kind| *kind == FailureKind::Liveness);
@@ -336,21 +291,4 @@ fn all_checks() -> impl Iterator<Item = Check> {
         .map(Check::Safety)
         .into_iter()
         .chain([Check::Liveness])
-}
-
-fn explain(excuse: Excuse) -> &'static str {
-    match excuse {
-        Excuse::SlowElection => {
-            "The cluster did not recover. That may be a bug, or split votes from almost fixed \
-             timeouts (§5.2). Make the longest election timeout at least 1.1 times the shortest."
-        }
-        Excuse::RemovedServer => {
-            "A removed server kept starting elections. Raft then promises no progress \
-             (dissertation §4.2.3)."
-        }
-        Excuse::NoQuorum => {
-            "The lasting faults left no fully connected, undisturbed quorum of one configuration. \
-             Raft then promises no progress."
-        }
-    }
 }

@@ -37,10 +37,12 @@ pub trait Wording: fmt::Debug + Sync {
     /// Returns the reason with its remedy.
     fn unchecked(&self, reason: Unchecked) -> String;
 
-    /// Returns whether the reader has any way to get `property` checked. The text omits it otherwise.
+    /// Returns whether the reader has any way to get `property` checked. The text omits it
+    /// otherwise.
     fn can_check(&self, property: Property) -> bool;
 
-    /// Returns whether the reader has any way to [report](crate::Io::acknowledge) replies to clients.
+    /// Returns whether the reader has any way to [report](crate::Io::acknowledge) replies to
+    /// clients.
     fn can_acknowledge(&self) -> bool;
 
     /// Returns the words on the last line of a search that passes without replicating commands.
@@ -98,7 +100,6 @@ impl Wording for AdapterWording {
             Unchecked::UnusedReads | Unchecked::UnusedSnapshots | Unchecked::UnusedMembership => {
                 "Implement that, or remove the capability."
             }
-            // The other reasons have no remedy in the adapter.
             _ => return reason.to_string(),
         };
         format!("{reason} {remedy}")

@@ -12,7 +12,8 @@ pub(crate) struct Gap {
 
 /// The checks that no run has made.
 ///
-/// Result files store each as a pair: its name, and the size of the smallest search that reports it.
+/// Result files store each as a pair: its name, and the size of the smallest search that reports
+/// it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Gaps(Vec<(String, u64)>);
 

@@ -7,6 +7,7 @@
 //! [rule](crate::PropertyClass::Rule).
 
 mod gaps;
+mod text;
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::gaps::Gap;
 pub use self::gaps::Gaps;
-use crate::layout::{shorten, wrap};
+pub(crate) use self::text::counted;
 
 /// The totals of any number of runs.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -25,8 +26,8 @@ pub struct Tally {
     pub seeds: u64,
     /// The number of runs that failed.
     pub failing: u64,
-    /// The failing runs by the key of their failure. The first is the one that the last line names:
-    /// harm comes before broken rules, and then the lowest seed decides.
+    /// The failing runs by the key of their failure, sorted by seed, with the
+    /// [harmless](FailingRuns::harmless) ones last. The last line names the first.
     pub failing_by_key: Vec<FailingRuns>,
     /// The number of runs that were inconclusive.
     pub inconclusive: u64,
@@ -52,7 +53,8 @@ pub struct Tally {
     pub checks_off: Gaps,
     /// Limits of the test that the last line of a pass must mention.
     pub caveats: BTreeSet<String>,
-    /// Whether no run showed the library's own replies, through [`acknowledge`](crate::Io::acknowledge).
+    /// Whether no run showed the library's own replies, through
+    /// [`acknowledge`](crate::Io::acknowledge).
     pub unseen_replies: bool,
 }
 
@@ -212,82 +214,17 @@ impl Tally {
         if self.failing > 0 {
             return Verdict::Failed;
         }
-        if self.nothing_checked().is_some() || self.shortfall(quota).is_some() || quota.missing > 0
-        {
+
+        let covers_too_little = self.nothing_checked().is_some() || self.shortfall(quota).is_some();
+        if covers_too_little || quota.missing > 0 {
             return Verdict::Inconclusive;
         }
         self.counts().verdict()
     }
 
-    /// Returns the text that follows the verdict on the last line.
-    pub fn summary(&self, quota: SeedQuota) -> String {
-        if let Some(reason) = self.nothing_checked() {
-            return reason;
-        }
-
-        let mut parts = self.failure_parts();
-        if self.inconclusive > 0 {
-            parts.push(format!("{} inconclusive", self.inconclusive));
-        }
-        parts.extend(self.shortfall(quota));
-        if quota.missing > 0 {
-            parts.push(format!("{} missing", counted(quota.missing, "seed")));
-        }
-
-        // Only a pass could be taken to promise more than was checked.
-        if self.verdict(quota) == Verdict::Passed {
-            parts.extend(self.caveats.iter().cloned());
-            let checks_off = self.checks_off.names(self.seeds).len() as u64;
-            if checks_off > 0 {
-                parts.push(format!("{} off", counted(checks_off, "check")));
-            }
-        }
-
-        parts.join("; ") + self.no_harm_suffix()
-    }
-
-    /// Returns the start of the summary: the first kind of failure, and how many runs had another.
-    fn failure_parts(&self) -> Vec<String> {
-        let seeds = counted(self.seeds, "seed");
-        let Some((first, others)) = self.failing_by_key.split_first() else {
-            return vec![format!("{seeds}, {}", self.no_failures_text())];
-        };
-
-        let mut parts = vec![format!("{} in {} of {seeds}", first.name, first.runs)];
-        let other_runs: u64 = others.iter().map(|other| other.runs).sum();
-        if other_runs > 0 {
-            parts.push(format!("other failures in {other_runs}"));
-        }
-        parts
-    }
-
-    /// Lists the failures by key, unless the last line already says everything.
-    pub fn failures_text(&self) -> String {
-        if self.failing_by_key.len() < 2 {
-            return String::new();
-        }
-
-        let mut text = "Failures:\n".to_owned();
-        for failing in &self.failing_by_key {
-            let key = shorten(&failing.key);
-            let runs = counted(failing.runs, "run");
-            let seed = failing.seed;
-            text += &wrap(&format!("  {key} in {runs}, first with seed {seed}"));
-        }
-        text
-    }
-
     /// Returns whether some runs showed harm, while others only broke a rule.
     pub fn has_harm_among_rules(&self) -> bool {
         self.harmless > 0 && !self.harm.is_empty()
-    }
-
-    /// Returns the line that precedes `verdict`, if that is a pass without the library's own replies.
-    pub fn replies_note(&self, verdict: Verdict) -> &'static str {
-        if verdict != Verdict::Passed || !self.unseen_replies {
-            return "";
-        }
-        "The library's own replies were not seen. If it answers clients, call `acknowledge`.\n"
     }
 
     /// Returns the reason, if the runs say nothing about what the search was meant to check.
@@ -304,24 +241,6 @@ impl Tally {
 
         let property = self.unexercised.as_ref()?;
         Some(format!("nothing in these runs exercised {property}"))
-    }
-
-    pub(crate) fn no_failures_text(&self) -> &'static str {
-        if self.known_failures {
-            "only known failures"
-        } else {
-            "no failures"
-        }
-    }
-
-    pub(crate) fn no_harm_suffix(&self) -> &'static str {
-        if self.harmless == 0 || self.harmless < self.failing {
-            return "";
-        }
-        if self.known_harm {
-            return "; a rule was broken, but no harm was shown beyond the known failures";
-        }
-        "; a rule was broken, but no harm was shown"
     }
 
     /// Returns why a search without failures has covered too little to pass, if it has.
@@ -343,9 +262,4 @@ impl Tally {
         }
         Some(format!("never checked {}", names.join(", ")))
     }
-}
-
-/// Formats `count` with `noun`, in the plural if necessary.
-pub(crate) fn counted(count: u64, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

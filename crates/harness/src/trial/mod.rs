@@ -156,7 +156,8 @@ impl Trial {
     ///
     /// # Panics
     ///
-    /// Panics if a server that is up runs the built-in core instead of an implementation under test.
+    /// Panics if a server that is up runs the built-in core instead of an implementation under
+    /// test.
     pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;
         let lives = Life::all(world);

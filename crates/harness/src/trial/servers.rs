@@ -45,7 +45,6 @@ fn summarize(world: &ScenarioWorld, lives: &[Life], host: &Host) -> ServerSummar
     }
 }
 
-/// Describes a server that is up, as far as it reports its state.
 fn state(world: &ScenarioWorld, host: &Host) -> String {
     let node = host.node();
     let reported = node.external().expect("the nodes are external");

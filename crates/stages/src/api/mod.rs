@@ -338,6 +338,18 @@ impl Trigger {
     }
 }
 
+impl Request {
+    /// Returns whether this is RequestVote, or a custom RPC whose name starts that way. A
+    /// RequestVote with `preVote: true` is one of the latter.
+    pub(crate) fn asks_for_vote(&self) -> bool {
+        match self.rpc {
+            Rpc::RequestVote(_) => true,
+            Rpc::AppendEntries(_) => false,
+            Rpc::Custom => self.name.starts_with("RequestVote"),
+        }
+    }
+}
+
 impl Rpc {
     /// Returns the request's `term`, unless the RPC is a custom one.
     pub fn term(&self) -> Option<u64> {

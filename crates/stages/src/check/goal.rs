@@ -71,7 +71,8 @@ struct Requests {
     has_answered: bool,
     /// The entry of each command that was accepted.
     appended: BTreeSet<EntryId>,
-    /// Whether a server has applied one of `appended`, so that the client may have stopped retrying.
+    /// Whether a server has applied one of `appended`, so that the client may have stopped
+    /// retrying.
     has_applied: bool,
 }
 
@@ -105,8 +106,8 @@ impl Requests {
 
 /// Watches the recovery phase.
 ///
-/// It first waits for the goal. In a *steady* scenario, a second period follows, in which the leader
-/// that has reached the goal must keep its term.
+/// It first waits for the goal. In a *steady* scenario, a second period follows, in which the
+/// leader that has reached the goal must keep its term.
 pub(crate) struct GoalChecker {
     goal: Stage,
     is_steady: bool,
@@ -139,7 +140,6 @@ impl GoalChecker {
         self.requests.on_call(call);
     }
 
-    /// Inspects the cluster after an event, and starts the second period when it is due.
     pub(crate) fn on_event(&mut self, world: &ScenarioWorld) -> GoalStatus {
         if let Some((leader, term)) = self.steady {
             return self.steady_status(world, leader, term);
@@ -258,7 +258,8 @@ impl GoalChecker {
         Ok(())
     }
 
-    /// Checks that all servers have the awaited entry and, from stage 4, have applied it.
+    /// Checks that all servers have the awaited entry and, if the goal includes commits, have
+    /// applied it.
     fn check_command(&self, world: &ScenarioWorld, leader_host: &Host) -> Result<(), Unmet> {
         let leader = leader_host.id();
         let Some(entry @ EntryId { index, .. }) = self.awaited_entry(leader_host) else {

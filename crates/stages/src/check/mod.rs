@@ -1,8 +1,8 @@
 //! The ways in which a run can fail.
 //!
 //! The simulator's checkers verify the safety properties. They accept any safe design, and so may
-//! notice a bug only long after the call that contains it. The handler API is narrower, which allows
-//! further checks that fail at that very call.
+//! notice a bug only long after the call that contains it. The handler API is narrower, which
+//! allows further checks that fail at that very call.
 //!
 //! - `rules`: checks each call against Figure 2.
 //! - `reads`: checks that a majority or a lease backs each answer to a read.
@@ -152,10 +152,11 @@ pub enum Mistake {
         /// The index that a client had been told of, by the response to a write or an earlier read.
         acknowledged: u64,
     },
-    /// The server answered this read although no majority had confirmed it, and no lease covered it.
+    /// The server answered this read although no majority had confirmed it, and no lease covered
+    /// it.
     UnconfirmedRead(u64),
-    /// The leader answered a read although an earlier leader may have committed a command that it has
-    /// not applied.
+    /// The leader answered a read although an earlier leader may have committed a command that it
+    /// has not applied.
     EarlyRead {
         /// The number of the read.
         read: u64,

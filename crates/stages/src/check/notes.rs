@@ -1,4 +1,5 @@
-//! Finds departures from Figure 2 that are safe. They do not fail a stage, but its result names them.
+//! Finds departures from Figure 2 that are safe. They do not fail a stage, but its result names
+//! them.
 
 use std::collections::BTreeSet;
 
@@ -69,8 +70,6 @@ impl Note {
     }
 }
 
-/// Returns whether `server` started many elections, and always set its election timer to the same
-/// delay of at least `min_us`.
 fn reuses_timeout(calls: &[Call], server: ServerId, min_us: u64) -> bool {
     let mut delays_us = BTreeSet::new();
     let mut elections = 0;

@@ -54,7 +54,8 @@ struct PendingRead {
     arrival: Stamp,
     /// The server's term at the arrival.
     term: u64,
-    /// The servers that were heard from after the arrival or, by a lease, shortly before it.
+    /// The server itself, and those that it has heard from after the arrival or, by a lease,
+    /// shortly before it.
     confirmed_by: BTreeSet<ServerId>,
     /// Whether the server heard from a majority after the arrival, and before its term changed.
     is_confirmed_in_term: bool,
@@ -123,8 +124,8 @@ impl ReadChecker {
             .is_some_and(|pending| 2 * pending.confirmed_by.len() > self.size)
     }
 
-    /// Returns the index of an uncommitted command in a leader's log that an earlier leader may have
-    /// committed before `read` arrived. A confirmation rules out only later leaders.
+    /// Returns the index of an uncommitted command in a leader's log that an earlier leader may
+    /// have committed before `read` arrived. A confirmation rules out only later leaders.
     pub(super) fn undecided_entry(
         &self,
         leader: ServerId,

@@ -1,36 +1,40 @@
 //! Explains the result of a test to the learner. The playground and the CLI show the same text.
 //!
-//! An [`Explanation`] starts from the call that failed, and looks back for the calls that caused it.
-//! For example, a second vote is only the symptom if `onAppendEntries` cleared `votedFor` earlier.
-//! Every sentence is derived from the recorded calls. If they do not prove a cause, the explanation
-//! reports what was observed.
+//! An [`Explanation`] starts from the call that failed, and looks back for the calls that caused
+//! it. For example, a second vote is only the symptom if `onAppendEntries` cleared `votedFor`
+//! earlier. Every sentence is derived from the recorded calls. If they do not prove a cause, the
+//! explanation reports what was observed.
 //!
-//! - `errors`, `mistakes`, `violations`, `stuck`: one diagnosis for each kind of problem.
-//! - `history`: queries on the calls and faults of a run.
+//! - `errors`, `flood`, `mistakes`, `violations`, `stuck`: one diagnosis for each kind of problem.
+//! - `history`, `record`, `faults`: queries on the calls and faults of a run.
 //! - `story`, `narrate`: choose the steps and describe them.
-//! - `panel`: one call in detail.
+//! - `panel`, `caption`: one call in detail, or an event without a call.
 //! - `reports`: passes, progress, and files that cannot run.
-//! - `text`, `source`: marked-up text, and the names and lines of the learner's code.
+//! - `text`, `source`, `variables`: marked-up text, and the names and lines of the learner's code.
 
+mod caption;
 mod errors;
+mod faults;
+mod flood;
 mod history;
 mod mistakes;
 mod narrate;
 mod panel;
+mod record;
 mod reports;
 mod source;
 mod story;
 mod stuck;
 mod text;
+mod variables;
 mod violations;
 
 use std::ops::RangeInclusive;
 
+pub use caption::event_caption;
 use history::History;
-use panel::Variable;
 pub use panel::{
-    CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue, call_panel, event_caption,
-    server_panel,
+    CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue, call_panel, server_panel,
 };
 use raftworks_check::Property;
 use raftworks_sim::Time;
@@ -38,6 +42,7 @@ pub use raftworks_view::explain::counterexample::Highlights;
 pub use reports::{Notice, PassSummary, RunLabel, progress_text, scenario_title, trial_title};
 pub use source::{SourceLanguage, handler_lines};
 pub use text::{Span, Text};
+use variables::Variable;
 pub use violations::related_rules;
 
 use crate::Replay;
@@ -108,8 +113,8 @@ pub struct Mark {
 }
 
 impl Explanation {
-    /// Explains the failure of `replay`, or returns `None` if it has none. `source` is the code that
-    /// ran.
+    /// Explains the failure of `replay`, or returns `None` if it has none. `source` is the code
+    /// that ran.
     pub fn new(
         replay: &Replay,
         source: Option<&str>,
@@ -125,9 +130,9 @@ impl Explanation {
             (Problem::Error(error), Some(call)) => errors::explain(&history, call, error),
             (&Problem::Mistake(mistake), Some(call)) => mistakes::explain(&history, call, mistake),
             (Problem::Violation(violation), _) => violations::explain(&history, violation),
-            // This is `Problem::Flood`. The runner gives an error, a mistake or an unstable leader the
-            // call in which it occurred.
-            _ => errors::flood(&history),
+            // This is `Problem::Flood`. The runner gives an error, a mistake or an unstable leader
+            // the call in which it occurred.
+            _ => flood::explain(&history),
         };
         Some(story.finish(&history, source))
     }

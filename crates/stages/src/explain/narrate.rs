@@ -4,7 +4,9 @@ use raftworks_sim::{Role, ServerId};
 use raftworks_view::describe::{capitalize, servers};
 use raftworks_view::i18n::duration;
 
-use super::history::{Fault, FaultKind, History, Record};
+use super::faults::{Fault, FaultKind};
+use super::history::History;
+use super::record::Record;
 use crate::api::{Rpc, Trigger};
 use crate::t;
 

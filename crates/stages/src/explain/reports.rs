@@ -3,7 +3,7 @@
 use raftworks_fuzz::Verdict;
 use raftworks_view::i18n::join;
 
-use super::history::Record;
+use super::record::Record;
 use super::{SourceLanguage, Text, errors};
 use crate::api::{Call, CallError};
 use crate::check::Note;
@@ -201,7 +201,8 @@ pub fn trial_title(trial: &Trial) -> String {
     }
 }
 
-/// Returns the title of the hand-written scenario `key`, or `key` itself if there is no such scenario.
+/// Returns the title of the hand-written scenario `key`, or `key` itself if there is no such
+/// scenario.
 pub fn scenario_title(key: &str) -> &str {
     macro_rules! titles {
         ($($key:literal)+) => {

@@ -39,7 +39,7 @@ const NAMES: &[&str] = &[
 /// The opening and the closing delimiter of a comment or string.
 type Delimiters = (&'static str, &'static str);
 
-/// The delimiters of JavaScript, which also cover Go.
+/// These are used for Go too, although its raw strings have no escapes.
 const JAVASCRIPT_DELIMITERS: &[Delimiters] = &[
     ("//", "\n"),
     ("/*", "*/"),
@@ -272,7 +272,6 @@ mod tests {
 
     #[test]
     fn finds_javascript_functions_in_every_style() {
-        // Each source has the lines of `onStart`, counting from 1.
         for (source, expected) in [
             (
                 "\nfunction onStart({ a,\n b }) {\n f();\n}\nf();",

@@ -191,7 +191,8 @@ impl Implementation for Servers {
 struct CallKeys(RefCell<HashMap<u64, u64>>);
 
 impl CallKeys {
-    /// Records `invocation`, and returns its key: a hash of it and of all earlier calls of its node.
+    /// Records `invocation`, and returns its key: a hash of it and of all earlier calls of its
+    /// node.
     fn advance(&self, invocation: &Invocation<'_>) -> u64 {
         // The two sides number their nodes differently.
         let anonymous = Invocation {

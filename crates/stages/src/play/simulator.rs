@@ -122,12 +122,12 @@ impl Simulator {
         Ok(())
     }
 
-    /// Frees the cluster's records of calls. The worker needs only the replies, which `collector` has.
+    /// Frees the cluster's records of calls. The worker needs only the replies, which `collector`
+    /// has.
     fn discard_calls(&self) {
         self.cluster.take_calls();
     }
 
-    /// Returns an error if the stream cannot continue.
     fn check(&self) -> Result<(), StreamError> {
         if self.collector.has_diverged.get() {
             return Err(StreamError::NotRepeatable);

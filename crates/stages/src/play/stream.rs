@@ -215,13 +215,7 @@ impl Stream {
             return Some(Output::Refuse(ending));
         }
 
-        // Without commits, no write is ever answered, and the client would not get to the next one.
-        let is_waiting = run.world().clients()[0].current().is_some();
-        let is_write = matches!(
-            actions[..],
-            [Action::Write { .. } | Action::CompareAndSet { .. }]
-        );
-        if self.stage == Stage::Replication && is_waiting && is_write {
+        if self.is_blocked_write(run, &actions) {
             actions.insert(0, Action::Abandon(ClientId::USER));
         }
 
@@ -238,11 +232,24 @@ impl Stream {
         Some(Output::Act(actions))
     }
 
+    /// Returns whether `actions` is a write that would wait forever. Without commits, no write is
+    /// ever answered, so the client does not get past its current request.
+    fn is_blocked_write(&self, run: &Run, actions: &[Action]) -> bool {
+        let is_waiting = run.world().clients()[0].current().is_some();
+        let is_write = matches!(
+            actions,
+            [Action::Write { .. } | Action::CompareAndSet { .. }]
+        );
+        self.stage == Stage::Replication && is_waiting && is_write
+    }
+
     /// Returns whether the worker has passed the frontier of `run`, but in another state.
     fn has_diverged(&self, run: &Run) -> bool {
         let latest = run.latest();
-        let is_ready = self.ready.borrow().contains(&latest.digest().value());
-        !is_ready && latest.next_time().is_some() && self.has_event(run, run.frontier())
+        if self.ready.borrow().contains(&latest.digest().value()) {
+            return false;
+        }
+        latest.next_time().is_some() && self.has_event(run, run.frontier())
     }
 
     fn look_ahead(&mut self, run: &Run) -> Option<Output> {
@@ -276,7 +283,6 @@ impl Stream {
         Some(Output::Refuse(Ending::Error(error)))
     }
 
-    /// Returns `None` if a request is already pending, or if the stream has ended.
     fn request(&mut self, id: RunId, until: u64) -> Option<Output> {
         if self.requested.is_some() || self.error.is_some() {
             return None;

@@ -6,17 +6,16 @@
 //!
 //! - `scenarios`: the hand-written scenarios.
 //! - `random`: generates the scenario of a seed.
+//! - `fairness`: rejects scenarios that a correct server could fail.
 
+mod fairness;
 mod random;
 mod scenarios;
 
 use std::ops::Range;
 
 use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
-use raftworks_sim::world::InitialLink;
-use raftworks_sim::{
-    Action, ClientId, ClusterSettings, LinkChange, LinkSettings, ReadMode, Selector, ServerId, Time,
-};
+use raftworks_sim::{Action, ClientId, LinkChange, LinkSettings, ReadMode, Selector, Time};
 pub use scenarios::{Election, SCENARIOS, StageScenario};
 use serde::{Deserialize, Serialize};
 
@@ -32,15 +31,6 @@ pub const MAX_SEEDS: u32 = 1_000_000;
 const MAX_REPLACEMENTS: u32 = 2;
 /// The size of the longest scenario in a trial.
 const MAX_SCENARIO_BYTES: usize = 20_000;
-/// The latest time of a step.
-const MAX_STEP_TIME: Time = Time(5_000_000);
-const MAX_END_TIME: Time = Time(MAX_STEP_TIME.0 + 10_000_000);
-const MIN_LATENCY_US: u64 = 1_000;
-/// The highest rate of duplicates, which is also the highest that a seed can choose.
-const MAX_DUPLICATE_PPM: u32 = 300_000;
-/// The sizes of the clusters that seeds generate.
-const MIN_SERVERS: u64 = 3;
-const MAX_SERVERS: u64 = 5;
 /// The one key that the client reads and writes.
 const KEY: &str = "x";
 
@@ -111,8 +101,8 @@ impl Trial {
         }
     }
 
-    /// Returns the trial to run if this one is inconclusive. It depends on nothing but this trial, so
-    /// the jobs of a session need not agree on the next unused seed.
+    /// Returns the trial to run if this one is inconclusive. It depends on nothing but this trial,
+    /// so the jobs of a session need not agree on the next unused seed.
     pub(crate) fn replacement(&self) -> Option<Trial> {
         let Origin::Seed(seed) = self.origin else {
             return None;
@@ -154,17 +144,16 @@ impl Plan {
 
     /// Returns the plan for `faults`, unless a correct server could fail them.
     pub(crate) fn with_faults(stage: Stage, faults: Scenario) -> Option<Plan> {
-        let plan = Plan {
+        if !fairness::is_fair(stage, &faults) {
+            return None;
+        }
+        Some(Plan {
             stage,
             goal: stage,
             faults,
             scenario: None,
             starts_at: Time(0),
-        };
-        if !plan.has_fair_settings() || !plan.has_fair_steps() {
-            return None;
-        }
-        Some(plan)
+        })
     }
 
     /// Returns the time at which the recovery phase starts, if there is one.
@@ -247,98 +236,6 @@ impl Plan {
             .iter()
             .filter_map(timed_action)
             .any(|(_, action)| action.is_request())
-    }
-
-    /// Checks that the cluster differs from the default only in its size and its network, and that
-    /// the scenario stays within the limits of a trial.
-    fn has_fair_settings(&self) -> bool {
-        let cluster = &self.faults.cluster;
-        let link = self.faults.cluster.link;
-        let only_delays = |link: &InitialLink| {
-            let stragglers = link.change.stragglers;
-            link.change
-                == LinkChange {
-                    stragglers,
-                    ..LinkChange::default()
-                }
-        };
-        let expected = ClusterSettings {
-            servers: cluster.servers.clamp(MIN_SERVERS, MAX_SERVERS),
-            link: LinkSettings {
-                latency: link.latency,
-                loss_ppm: link.loss_ppm,
-                duplicate_ppm: link.duplicate_ppm,
-                ..LinkSettings::default()
-            },
-            ..ClusterSettings::default()
-        };
-
-        *cluster == expected
-            && link.latency.min_us >= MIN_LATENCY_US
-            && link.duplicate_ppm <= MAX_DUPLICATE_PPM
-            && self.faults.links.iter().all(only_delays)
-            && self.faults.expectations.is_empty()
-            && self.faults.until <= MAX_END_TIME
-    }
-
-    /// Checks that the steps are in order, use only the stage's faults, and leave a majority
-    /// connected in the recovery phase.
-    fn has_fair_steps(&self) -> bool {
-        let Some(steps) = self
-            .faults
-            .steps
-            .iter()
-            .map(timed_action)
-            .collect::<Option<Vec<_>>>()
-        else {
-            return false;
-        };
-
-        let settle = steps
-            .iter()
-            .position(|(_, action)| **action == Action::SettleAll);
-        let (faults, recovery) = steps.split_at(settle.unwrap_or(steps.len()));
-        let is_recovery_fair = match recovery {
-            // The phase is absent, or is `settle all`, which one isolation may follow at once.
-            [] | [_] => true,
-            [(start, _), (time, isolation)] => start == time && self.isolates_one(isolation),
-            _ => false,
-        };
-
-        is_recovery_fair
-            && steps.is_sorted_by_key(|(time, _)| time)
-            && steps.last().is_none_or(|(time, _)| *time <= MAX_STEP_TIME)
-            && faults.iter().all(|(_, action)| self.allows(action))
-    }
-
-    fn isolates_one(&self, action: &Action) -> bool {
-        let Action::Partition(groups, _) = action else {
-            return false;
-        };
-        let [one, rest] = &groups[..] else {
-            return false;
-        };
-        let ([Selector::Server(id)], [Selector::Rest]) = (&one[..], &rest[..]) else {
-            return false;
-        };
-
-        // If only server 1 campaigns, the majority needs it.
-        let lowest = if self.stage.has_one_leader() { 2 } else { 1 };
-        *id >= ServerId(lowest)
-    }
-
-    fn allows(&self, action: &Action) -> bool {
-        match action {
-            Action::Partition(..) | Action::Cut { .. } | Action::Heal => true,
-            Action::TimeOut(_) => !self.stage.has_one_leader(),
-            Action::Write { key, .. } => self.stage >= Stage::Replication && key == KEY,
-            Action::Abandon(_) => self.stage >= Stage::Replication,
-            Action::Crash(_) | Action::Restart(_) => self.stage >= Stage::Persistence,
-            Action::Read { key, mode, .. } => {
-                self.stage >= Stage::Reads && key == KEY && *mode == ReadMode::Index
-            }
-            _ => false,
-        }
     }
 }
 

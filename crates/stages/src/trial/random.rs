@@ -112,7 +112,6 @@ impl Generator {
         self.rng.percent(ENABLED_PERCENT)
     }
 
-    /// Returns one of `options`, or 0 if the seed disables the fault.
     fn fault_percent(&mut self, options: [u64; 3]) -> u64 {
         let is_enabled = self.draw_enabled();
         let percent = self.rng.choose(options);
@@ -239,12 +238,14 @@ impl Generator {
                 Stage::Repair => REPAIR_WRITE_GAPS_MS,
                 _ => WRITE_GAPS_MS,
             };
-            let writes = self.times_ms(gaps_ms).into_iter().zip(1..);
-            requests.extend(writes.map(|(ms, value)| (ms, format!("write x={value}"))));
+            for (ms, value) in self.times_ms(gaps_ms).into_iter().zip(1..) {
+                requests.push((ms, format!("write x={value}")));
+            }
         }
         if stage >= Stage::Reads {
-            let reads = self.times_ms(READ_GAPS_MS).into_iter();
-            requests.extend(reads.map(|ms| (ms, "read x".to_owned())));
+            for ms in self.times_ms(READ_GAPS_MS) {
+                requests.push((ms, "read x".to_owned()));
+            }
         }
 
         for (ms, request) in requests {

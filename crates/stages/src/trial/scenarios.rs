@@ -2,10 +2,10 @@
 //! their failures are easy to read.
 //!
 //! Each scenario declares its *premise*: the elections without which it tests nothing. No single
-//! schedule brings them about in every design. Some refuse to vote for a timeout after they start or
-//! hear from a leader, while others would use such a wait to campaign or step down. A run that misses
-//! its premise is therefore repeated with a [patient](Plan::patient) plan, and is inconclusive only
-//! if that misses it too.
+//! schedule brings them about in every design. Some refuse to vote for a timeout after they start
+//! or hear from a leader, while others would use such a wait to campaign or step down. A run that
+//! misses its premise is therefore repeated with a [patient](Plan::patient) plan, and is
+//! inconclusive only if that misses it too.
 
 use raftworks_scenario::{Scenario, Schedule};
 use raftworks_sim::{Role, Time};
@@ -31,8 +31,8 @@ pub struct StageScenario {
     pub is_scripted: bool,
     /// Whether the leader must keep its term for a while after reaching the goal.
     pub is_steady: bool,
-    /// Whether no client is active in the recovery phase. The goal is then that every server has the
-    /// leader's last entry.
+    /// Whether no client is active in the recovery phase. The goal is then that every server has
+    /// the leader's last entry.
     pub is_quiet: bool,
     /// Whether any leader is enough, because a fault persists in the recovery phase.
     pub only_elects: bool,
@@ -52,7 +52,8 @@ pub enum Election {
     Wins(u64),
 }
 
-/// Builds a [`StageScenario`] from its first stage, its file, its premise and the flags that are set.
+/// Builds a [`StageScenario`] from its first stage, its file, its premise and the flags that are
+/// set.
 macro_rules! scenario {
     ($stage:ident $key:literal $(in $folder:literal)? [$($election:expr),*] $(, $flag:ident)*) => {
         StageScenario {
@@ -119,7 +120,8 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Reads "late-replies" [Wins(1), Wins(2)], is_scripted),
 ];
 
-/// Versions of scenarios in which no voter has heard from a leader for the longest election timeout.
+/// Versions of scenarios in which no voter has heard from a leader for the longest election
+/// timeout.
 const PATIENT_SCENARIOS: &[StageScenario] = &[
     scenario!(Repair "missing-entries" in "patient/" [Wins(1), Wins(2)], is_scripted),
     scenario!(Repair "diverged-log" in "patient/" [Wins(1), Wins(2), Wins(3)], is_scripted),

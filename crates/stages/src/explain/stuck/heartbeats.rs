@@ -4,9 +4,10 @@ use raftworks_sim::{Role, ServerId, Time};
 use raftworks_view::i18n::duration;
 
 use crate::api::Timer;
-use crate::explain::history::{History, Record};
-use crate::explain::panel::Variable;
+use crate::explain::history::History;
+use crate::explain::record::Record;
 use crate::explain::story::{Story, cause, story};
+use crate::explain::variables::Variable;
 
 /// Returns the first call of `servers` that ends the leadership won in `election`.
 pub(super) fn end_of_term<'h>(
@@ -144,7 +145,7 @@ pub(super) fn silence(
         ));
     }
 
-    // The heartbeat timer has not fired in the gap, so blame the last call that handled or set it.
+    // From here on, the heartbeat timer has not fired in the gap.
     let last_timer_call = calls
         .iter()
         .rfind(|call| call.is_tick() || call.sets(Timer::Heartbeat));

@@ -14,9 +14,10 @@ mod progress;
 pub(super) use progress::endless_refusals;
 use raftworks_sim::{Role, ServerId, Time};
 
-use super::history::{History, Record};
-use super::panel::role_value;
+use super::history::History;
+use super::record::Record;
 use super::story::{Story, story};
+use super::variables::role_value;
 use crate::api::Trigger;
 use crate::check::{RECOVERY_LIMIT_US, Unmet};
 use crate::t;

@@ -5,10 +5,11 @@ use raftworks_sim::{Role, ServerId};
 use super::Recovery;
 use super::heartbeats::{is_from, silence};
 use crate::api::{AppendEntries, Trigger};
-use crate::explain::history::{History, Record};
-use crate::explain::mistakes::result;
-use crate::explain::panel::Variable;
+use crate::explain::history::History;
+use crate::explain::mistakes::describe_result;
+use crate::explain::record::Record;
 use crate::explain::story::{Story, cause, story};
+use crate::explain::variables::Variable;
 use crate::t;
 
 /// The requests that one follower has received from the last leader, in that leader's term.
@@ -127,26 +128,28 @@ pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story>
             && call.result != true
     })?;
 
-    let result = result(call);
+    let result = describe_result(call);
     let story = story!(call, "command-refused", "rule-command", result);
     Some(story.after(recovery.history.election(call)))
 }
 
-/// Explains why `follower` lacks an entry of `leader` up to index `last`.
+/// Explains why `follower` lacks an entry of `leader` up to `awaited`.
 pub(super) fn replicate(
     history: &History<'_>,
     leader: ServerId,
     follower: ServerId,
-    last: u64,
+    awaited: u64,
 ) -> Option<Story> {
     let exchange = Exchange::new(history, leader, follower)?;
     if let Some(story) = exchange.breakdown() {
         return Some(story);
     }
 
-    let log = &history.of(leader).next_back()?.after.log;
-    let own = &history.of(follower).next_back()?.after.log;
-    let index = log.first_difference(own).filter(|&index| index <= last)?;
+    let leader_log = &history.of(leader).next_back()?.after.log;
+    let follower_log = &history.of(follower).next_back()?.after.log;
+    let index = leader_log
+        .first_difference(follower_log)
+        .filter(|&index| index <= awaited)?;
 
     let omits_entry = |call: &Record, request: &AppendEntries| {
         let had_entry = history
@@ -185,7 +188,7 @@ pub(super) fn replicate(
 
     Some(
         story
-            .after_entry(history, index, log.get(index))
+            .after_entry(history, index, leader_log.get(index))
             .with_context(),
     )
 }
@@ -247,19 +250,19 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
     )
 }
 
-/// Explains why the `commitIndex` of `follower` is below `last`.
+/// Explains why the `commitIndex` of `follower` is below `awaited`.
 pub(super) fn follower_commit(
     history: &History<'_>,
     leader: ServerId,
     follower: ServerId,
-    last: u64,
+    awaited: u64,
 ) -> Option<Story> {
     let exchange = Exchange::new(history, leader, follower)?;
     if let Some(story) = exchange.breakdown() {
         return Some(story);
     }
 
-    let index = last.min(history.of(follower).next_back()?.after.commit_index + 1);
+    let index = awaited.min(history.of(follower).next_back()?.after.commit_index + 1);
     let commit = history
         .of(leader)
         .find(|call| call.after.commit_index >= index)?;
@@ -378,7 +381,7 @@ pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
             call,
             "read-refused",
             "rule-read",
-            result = result(call),
+            result = describe_result(call),
             lacks_entry
         );
         return Some(story.after([election]));

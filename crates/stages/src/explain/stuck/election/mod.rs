@@ -1,33 +1,32 @@
 //! Finds out why no server wins an election.
 
-use std::collections::BTreeMap;
+mod timers;
 
 use raftworks_sim::Role;
 use raftworks_view::describe::servers;
-use raftworks_view::i18n::duration;
+pub(super) use timers::dead_timer;
 
 use super::{LONG_US, Recovery};
-use crate::api::{Rpc, STOPPED_US, Timer};
-use crate::check::RECOVERY_LIMIT_US;
-use crate::explain::history::{History, Record};
-use crate::explain::panel::{Variable, role_value, vote_value};
+use crate::api::{Rpc, Timer};
+use crate::explain::history::History;
+use crate::explain::record::Record;
 use crate::explain::story::{Story, cause, story};
+use crate::explain::variables::{Variable, role_value, vote_value};
 use crate::explain::violations::log_end;
 use crate::{Stage, t};
 
-/// The round-trip time in the recovery phase.
-const ROUND_TRIP_US: u64 = 20_000;
-
+/// Returns the diagnosis of the first pattern that the run matches. A run may match several, so
+/// their order decides which bug the learner sees.
 pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
     let patterns: [fn(&Recovery<'_>) -> Option<Story>; 9] = [
         idle_timeout,
         votes_ignored,
         wrong_refusal,
         dead_timer,
-        long_timeout,
-        restarted_timer,
-        short_timeouts,
-        equal_timeouts,
+        timers::long_timeout,
+        timers::restarted_timer,
+        timers::short_timeouts,
+        timers::equal_timeouts,
         no_campaign,
     ];
     patterns.iter().find_map(|pattern| pattern(recovery))
@@ -84,7 +83,8 @@ fn has_heard_since_timer_was_set(history: &History<'_>, timeout: &Record) -> boo
         })
 }
 
-/// Returns whether a scenario has fired the timer before its time, and `timeout` did not set it again.
+/// Returns whether a scenario has fired the timer before its time, and `timeout` did not set it
+/// again.
 fn is_early_and_last(history: &History<'_>, timeout: &Record) -> bool {
     let deadline_of =
         |call: &Record| Some(call.time.after_us(call.timer_delay_us(Timer::Election)?));
@@ -97,11 +97,10 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     let before = &call.before;
     let after = &call.after;
     // With an RPC such as PreVote, the election starts in a later call.
-    if before.role == Role::Leader
-        || call
-            .sent()
-            .any(|(_, request, _)| request.rpc == Rpc::Custom)
-    {
+    let sends_custom = call
+        .sent()
+        .any(|(_, request, _)| request.rpc == Rpc::Custom);
+    if before.role == Role::Leader || sends_custom {
         return None;
     }
 
@@ -234,214 +233,14 @@ fn refuses_without_reason(history: &History<'_>, call: &Record) -> bool {
         return false;
     }
 
-    // A server that knows of a working leader may refuse (dissertation §4.2.3).
+    // A server that knows of a working leader may ignore the request (dissertation §4.2.3). If it
+    // ends up in the request's term, that is no excuse.
     let has_leader = before.role == Role::Leader
         || history
             .up_to(call)
             .take_while(|record| record.time.after_us(history.min_timeout_us()) > call.time)
             .any(|record| record.append_request().is_some());
     !has_leader || call.after.term >= term
-}
-
-/// Finds a follower or candidate whose election timer is not running at the end.
-pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
-    let history = recovery.history;
-    // Code that counts the ticks of its heartbeat timer needs no election timer.
-    if history
-        .calls
-        .iter()
-        .any(|call| call.is_tick() && call.is_campaign())
-    {
-        return None;
-    }
-
-    recovery
-        .non_leaders()
-        .find_map(|last| stopped_timer(history, last))
-}
-
-/// Explains why a server's election timer is not running after `last`, if it is not.
-fn stopped_timer(history: &History<'_>, last: &Record) -> Option<Story> {
-    let calls = history.since_start(last);
-    let latest = calls
-        .iter()
-        .rfind(|call| call.sets(Timer::Election) || call.is_timeout());
-    let Some(call) = latest else {
-        let start = calls.first()?;
-        let story = story!(start, "timer-never-set", "rule-first-timer");
-        if start.sets(Timer::Heartbeat) {
-            return Some(story.because(cause!("cause-heartbeat-timer")));
-        }
-        return Some(story);
-    };
-
-    let story = match call.timer_delay_us(Timer::Election) {
-        Some(STOPPED_US) => story!(call, "timer-stopped", "rule-timers"),
-        Some(_) => return None,
-        None if call.before.role == Role::Leader => {
-            story!(call, "leader-timer-not-reset", "rule-timers")
-        }
-        None => story!(call, "timer-not-reset", "rule-retry"),
-    };
-    Some(story.with_context())
-}
-
-/// Finds a server whose election timer is running, but for far too long.
-fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
-    recovery.non_leaders().find_map(|last| {
-        let call = recovery
-            .history
-            .up_to(last)
-            .find(|call| call.sets(Timer::Election))?;
-        let delay_us = call.timer_delay_us(Timer::Election)?;
-        if delay_us <= LONG_US || delay_us == STOPPED_US {
-            return None;
-        }
-
-        let delay = duration(delay_us);
-        Some(story!(
-            call,
-            "timeout-too-long",
-            "rule-random-timeout",
-            delay
-        ))
-    })
-}
-
-/// Finds a server whose timer is restarted in time, again and again, for half of the phase.
-fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
-    recovery
-        .non_leaders()
-        .find_map(|last| blame_restarts(timely_restarts(recovery, last)?))
-}
-
-/// Returns the calls up to `last` that have kept their server's election timer from firing, in
-/// order, if they span half of the phase.
-fn timely_restarts<'a>(recovery: &Recovery<'a>, last: &Record) -> Option<Vec<&'a Record>> {
-    let mut restarts: Vec<_> = recovery
-        .history
-        .up_to(last)
-        .take_while(|call| !call.is_timeout() && call.time >= recovery.start)
-        .filter(|call| call.sets(Timer::Election))
-        .collect();
-    restarts.reverse();
-
-    // A timer that the test holds back expires without a call, so the absence of timeouts does not
-    // prove that each restart was in time.
-    let is_in_time = |pair: &[&Record]| {
-        let delay_us = pair[0].timer_delay_us(Timer::Election);
-        delay_us.is_some_and(|delay_us| pair[1].time <= pair[0].time.after_us(delay_us))
-    };
-    let span_us = restarts.last()?.time.0 - restarts.first()?.time.0;
-    if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
-        return None;
-    }
-    Some(restarts)
-}
-
-fn blame_restarts(restarts: Vec<&Record>) -> Option<Story> {
-    let mut kinds = BTreeMap::<_, Vec<_>>::new();
-    for call in restarts {
-        kinds
-            .entry((call.handler(), call.agrees()))
-            .or_default()
-            .push(call);
-    }
-    let most_frequent = kinds.into_values().max_by_key(Vec::len)?;
-    let call = *most_frequent.first()?;
-
-    let count = most_frequent.len();
-    let term = call.before.term;
-    let mut story = story!(call, "timer-restarted", "rule-restart-timer", count);
-    if let Some((peer, request)) = call.append_request()
-        && request.term < term
-    {
-        story = story.because(cause!("cause-old-leader", peer, old = request.term, term));
-    } else if call.vote_request().is_some() && !call.agrees() {
-        story = story.because(cause!("cause-refused-candidate"));
-    }
-    Some(story.with_context())
-}
-
-struct TimeoutRange {
-    shortest_us: u64,
-    longest_us: u64,
-}
-
-/// Returns the range of the election timeouts in the phase, if any were observed.
-fn timeouts(recovery: &Recovery<'_>) -> Option<TimeoutRange> {
-    let delays_us: Vec<u64> = if recovery.history.polls_timeout() {
-        // The timer only polls, so measure the time between each server's campaigns instead.
-        campaign_gaps_us(recovery)
-    } else {
-        let delay_us = |call: &Record| call.timer_delay_us(Timer::Election);
-        recovery.calls().filter_map(delay_us).collect()
-    };
-    Some(TimeoutRange {
-        shortest_us: *delays_us.iter().min()?,
-        longest_us: *delays_us.iter().max()?,
-    })
-}
-
-fn campaign_gaps_us(recovery: &Recovery<'_>) -> Vec<u64> {
-    let mut latest = BTreeMap::new();
-    let mut gaps_us = Vec::new();
-    for call in recovery.calls().filter(|call| call.is_campaign()) {
-        if let Some(previous) = latest.insert(call.server, call.time) {
-            gaps_us.push(call.time.0 - previous.0);
-        }
-    }
-    gaps_us
-}
-
-/// Finds election timeouts that expire before an election can finish.
-fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let longest_us = timeouts(recovery)?.longest_us;
-    // A longer timeout leaves time for the votes and the first heartbeat to arrive.
-    if longest_us > 2 * ROUND_TRIP_US {
-        return None;
-    }
-
-    let call = recovery
-        .calls()
-        .find(|call| call.is_campaign() && call.sets(Timer::Election))?;
-    let delay = duration(call.timer_delay_us(Timer::Election)?);
-    Some(story!(
-        call,
-        "timeout-too-short",
-        "rule-random-timeout",
-        delay
-    ))
-}
-
-/// Finds split votes among servers whose timeouts hardly differ.
-fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let TimeoutRange {
-        shortest_us,
-        longest_us,
-    } = timeouts(recovery)?;
-    let campaigns = || recovery.calls().filter(|call| call.is_campaign());
-    let term = campaigns().next()?.after.term + 1;
-    let rivals: Vec<_> = campaigns().filter(|call| call.after.term == term).collect();
-    // A head start of one round trip would let a candidate win before its rival times out.
-    if rivals.len() < 2 || longest_us - shortest_us >= ROUND_TRIP_US {
-        return None;
-    }
-
-    let call = *rivals.last()?;
-    let shortest = duration(shortest_us);
-    let longest = duration(longest_us);
-    let is_equal = shortest == longest;
-    let story = story!(
-        call,
-        "equal-timeouts",
-        "rule-random-timeout",
-        shortest,
-        longest,
-        is_equal,
-        term
-    );
-    Some(story.after(rivals))
 }
 
 /// Finds an RPC such as PreVote that never leads to an election.

@@ -2,10 +2,9 @@
 //!
 //! The adapter maps two timers onto the simulator's one, pairs each reply with its request, and
 //! describes the state and messages for the checkers.
-//!
-//! A forced timeout first calls `onElectionTimeout`. Some designs ignore that call, because they
-//! clear a flag, count ticks or compare the time with a deadline. The adapter then moves that
-//! server's clock from one timer to the next, until the server starts an election.
+
+mod describe;
+mod timers;
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -14,27 +13,19 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use raftworks_sim::external::{
-    Capabilities, EntryInfo, EntryKind, External, Implementation, Input, LogChange, MessageInfo,
-    Node, NodeError, NodeErrorKind, NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
+    Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output,
+    Setup, StepResult,
 };
-use raftworks_sim::{Role, ServerId, Time};
+use raftworks_sim::{ServerId, Time};
 use send_wrapper::SendWrapper;
 use serde_json::Value;
 
 use super::decode::decode;
-use super::{Call, EffectKind, Entry, Reply, Request, Rpc, Saved, State, Timer, Trigger};
+use super::{Call, EffectKind, Reply, Request, Saved, State, Trigger};
 use crate::program::{Invocation, Program, ProgramError, Server, Timing};
 use crate::random::Rng;
 use crate::stage::Stage;
-
-/// The time that one forced timeout may skip.
-const MAX_SKIPPED_US: u64 = 1_500_000;
-/// The number of timers that one forced timeout may fire early.
-const MAX_SKIPPED_CALLS: u32 = 200;
-/// The time by which an election timer is postponed while it is held back.
-const POSTPONE_US: u64 = 150_000;
-/// The extra delay per server ID, so that released timers do not cause a split vote.
-const STAGGER_US: u64 = 27_000;
+use timers::FastForward;
 
 static NEXT_NODE: AtomicU64 = AtomicU64::new(1);
 
@@ -78,7 +69,8 @@ impl Cluster {
         }))
     }
 
-    /// Returns the value for [`Scenario::implementation`](raftworks_scenario::Scenario::implementation).
+    /// Returns the value for
+    /// [`Scenario::implementation`](raftworks_scenario::Scenario::implementation).
     pub fn implementation(&self) -> External {
         External::new(Adapter(SendWrapper::new(Rc::clone(&self.0))))
     }
@@ -163,7 +155,8 @@ struct Message {
     request: Arc<Request>,
     /// `None` if the message is the request itself.
     reply: Option<Reply>,
-    /// The incarnation (which of its starts) of the server that sent the request. A reply echoes it.
+    /// The incarnation (which of its starts) of the server that sent the request. A reply echoes
+    /// it.
     incarnation: u32,
 }
 
@@ -193,15 +186,8 @@ struct HandlerNode {
     calls_in_term: u64,
     /// The time by which forced timeouts have moved the server's clock ahead.
     clock_offset_us: u64,
-    /// While this is set, the server is woken up at once, and each wake-up fires its next timer.
+    /// While this is set, the server is woken up at once instead of at its next deadline.
     fast_forward: Option<FastForward>,
-}
-
-/// A forced timeout that has not started an election yet.
-#[derive(Clone, Copy, Default)]
-struct FastForward {
-    skipped_us: u64,
-    calls: u32,
 }
 
 impl Node for HandlerNode {
@@ -213,7 +199,7 @@ impl Node for HandlerNode {
         let Some(trigger) = self.on_input(now_us, input, message) else {
             return Ok(StepResult {
                 outputs: self.schedule_wake_up(now_us).into_iter().collect(),
-                status: Some(self.status()),
+                status: Some(describe::status(&self.state, self.election_at_us)),
                 log: None,
             });
         };
@@ -234,7 +220,6 @@ impl HandlerNode {
         ServerId(self.setup.id)
     }
 
-    /// Updates the timers for `input`, and returns the call that it causes, if any.
     fn on_input(
         &mut self,
         now_us: u64,
@@ -273,62 +258,6 @@ impl HandlerNode {
             Input::Read(read) => Some(Trigger::ClientRead(read)),
             _ => None,
         }
-    }
-
-    /// Continues a forced timeout by firing the earlier timer at once.
-    fn skip_to_next_timer(&mut self, now_us: u64) -> Option<Trigger> {
-        let mut progress = self.fast_forward.take()?;
-        let skip_us = self.next_deadline_us()?.saturating_sub(now_us);
-        progress.skipped_us += skip_us;
-        progress.calls += 1;
-        if progress.skipped_us > MAX_SKIPPED_US || progress.calls > MAX_SKIPPED_CALLS {
-            return None;
-        }
-        self.fast_forward = Some(progress);
-
-        // Deadlines are in the simulator's time, so they come closer as the server's clock jumps.
-        self.clock_offset_us += skip_us;
-        let deadlines = [&mut self.election_at_us, &mut self.heartbeat_at_us];
-        for at_us in deadlines.into_iter().flatten() {
-            *at_us -= skip_us;
-        }
-
-        if self.heartbeat_at_us.is_some_and(|at_us| at_us <= now_us) {
-            self.heartbeat_at_us = None;
-            return Some(Trigger::HeartbeatTimeout);
-        }
-        self.election_at_us = None;
-        Some(Trigger::ElectionTimeout { is_forced: true })
-    }
-
-    /// Fires a timer that is due, unless it is held back. The heartbeat timer goes first.
-    fn expire_timer(&mut self, now_us: u64, is_barred: bool) -> Option<Trigger> {
-        let is_due = |at_us: &mut u64| *at_us <= now_us;
-        if self.heartbeat_at_us.take_if(is_due).is_some() {
-            if is_barred && self.is_ticking_toward_election(now_us) {
-                self.heartbeat_at_us = Some(now_us + self.setup.heartbeat_us);
-                return None;
-            }
-            return Some(Trigger::HeartbeatTimeout);
-        }
-
-        self.election_at_us.take_if(is_due)?;
-        if is_barred || self.shared.postponed.borrow().contains(&self.id()) {
-            self.election_at_us = Some(now_us + POSTPONE_US + STAGGER_US * self.setup.id);
-            return None;
-        }
-        Some(Trigger::ElectionTimeout { is_forced: false })
-    }
-
-    /// Returns whether the heartbeat timer may be about to start an election, in a stage that has only
-    /// one leader. Some designs never set the election timer, and count these ticks instead.
-    ///
-    /// A follower that hears from its leader gets its ticks, which it may need to apply entries.
-    fn is_ticking_toward_election(&self, now_us: u64) -> bool {
-        self.shared.stage.has_one_leader()
-            && self.state.role == Role::Follower
-            && self.election_at_us.is_none()
-            && now_us > self.last_request_us + 2 * self.setup.heartbeat_us
     }
 
     /// Calls a handler. `incarnation` is that of the [`Message`] that causes the call, if one does.
@@ -406,7 +335,6 @@ impl HandlerNode {
         }
     }
 
-    /// Adopts the state after `call`, and returns the step's result for the simulator.
     fn accept(
         &mut self,
         now_us: u64,
@@ -426,24 +354,8 @@ impl HandlerNode {
         outputs.extend(self.schedule_wake_up(now_us));
         StepResult {
             outputs,
-            status: Some(self.status()),
-            log: log_change(&call.before, after),
-        }
-    }
-
-    fn update_timers(&mut self, now_us: u64, call: &Call, after: &State) {
-        // A leader has no election to start, even if this call has made it step down.
-        let has_campaigned = after.term > call.before.term || call.sent().next().is_some();
-        if has_campaigned || call.before.role == Role::Leader {
-            self.fast_forward = None;
-        }
-
-        // A timer that the call has not set keeps its deadline.
-        if let Some(delay_us) = call.timer_delay_us(Timer::Election) {
-            self.election_at_us = Some(now_us + delay_us);
-        }
-        if let Some(delay_us) = call.timer_delay_us(Timer::Heartbeat) {
-            self.heartbeat_at_us = Some(now_us + delay_us);
+            status: Some(describe::status(&self.state, self.election_at_us)),
+            log: describe::log_change(&call.before, after),
         }
     }
 
@@ -477,57 +389,6 @@ impl HandlerNode {
             EffectKind::Answer(read) => Output::ReadAt { read, index: 0 },
             EffectKind::SetTimer(..) | EffectKind::Save | EffectKind::Print(_) => return None,
         })
-    }
-
-    fn next_deadline_us(&self) -> Option<u64> {
-        self.election_at_us
-            .into_iter()
-            .chain(self.heartbeat_at_us)
-            .min()
-    }
-
-    /// Sets the simulator's timer to the earlier deadline, or to now during a forced timeout.
-    fn schedule_wake_up(&mut self, now_us: u64) -> Option<Output> {
-        let Some(deadline_us) = self.next_deadline_us() else {
-            // A forced timeout ends when it has no timer left to fire.
-            self.fast_forward = None;
-            return None;
-        };
-        match self.fast_forward {
-            Some(_) => Some(Output::WakeAt(now_us)),
-            None => Some(Output::WakeAt(deadline_us)),
-        }
-    }
-
-    fn status(&self) -> Status {
-        let state = &self.state;
-        let progress = |&(id, match_index): &(ServerId, u64)| Progress {
-            id: id.0,
-            match_index,
-            next_index: state
-                .next_index
-                .iter()
-                .find(|(server, _)| *server == id)
-                .map(|&(_, index)| index),
-        };
-
-        Status {
-            term: state.term,
-            role: match state.role {
-                Role::Leader => NodeRole::Leader,
-                Role::Candidate => NodeRole::Candidate,
-                _ => NodeRole::Follower,
-            },
-            voted_for: state.voted_for.map(|id| id.0),
-            commit_index: state.commit_index,
-            last_index: state.log.last_index(),
-            followers: state.match_index.iter().map(progress).collect(),
-            election_deadline_us: match state.role {
-                Role::Leader => None,
-                _ => self.election_at_us,
-            },
-            ..Status::default()
-        }
     }
 }
 
@@ -569,57 +430,11 @@ fn response(call: &Call, incarnation: Option<u32>) -> Option<Output> {
 fn send(to: ServerId, request: Arc<Request>, reply: Option<Reply>, incarnation: u32) -> Output {
     Output::Send {
         to: to.0,
-        info: describe(&request.rpc, reply.as_ref()),
+        info: describe::message_info(&request.rpc, reply.as_ref()),
         message: Opaque::new(Message {
             request,
             reply,
             incarnation,
         }),
     }
-}
-
-fn describe(rpc: &Rpc, reply: Option<&Reply>) -> MessageInfo {
-    // A vote or an acknowledgment counts for the term of its request.
-    let term = |reply: &Reply| match rpc.term() {
-        Some(term) if reply.is_positive => term,
-        _ => reply.term,
-    };
-
-    match (rpc, reply) {
-        (Rpc::RequestVote(request), None) => MessageInfo::RequestVote {
-            term: request.term,
-            last_log_index: request.last_log_index,
-            last_log_term: request.last_log_term,
-        },
-        (Rpc::RequestVote(_), Some(reply)) => MessageInfo::RequestVoteReply {
-            term: term(reply),
-            granted: reply.is_positive,
-        },
-        (Rpc::AppendEntries(request), None) => MessageInfo::AppendEntries {
-            term: request.term,
-            prev_log_index: request.prev_log_index,
-            prev_log_term: request.prev_log_term,
-            entries: request.entries.len() as u64,
-            leader_commit: request.leader_commit,
-        },
-        (Rpc::AppendEntries(request), Some(reply)) => MessageInfo::AppendEntriesReply {
-            term: term(reply),
-            success: reply.is_positive,
-            match_index: reply.is_positive.then(|| request.last_index()),
-        },
-        (Rpc::Custom, _) => MessageInfo::Other,
-    }
-}
-
-fn log_change(before: &State, after: &State) -> Option<LogChange> {
-    let first = after.log.first_difference(&before.log)?;
-    let describe = |entry: &Entry| EntryInfo {
-        term: entry.term,
-        kind: entry.command.map_or(EntryKind::Noop, EntryKind::Command),
-    };
-    let entries = after.log.entries()[first as usize - 1..]
-        .iter()
-        .map(describe)
-        .collect();
-    Some(LogChange { first, entries })
 }

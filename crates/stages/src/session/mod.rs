@@ -9,20 +9,25 @@
 //! continues with its [replacements](Trial::replacement). Only the last run of each job counts
 //! toward the verdict of the stage.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod job;
+mod report;
+
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
+pub use job::{Job, JobResult};
+use job::{Summary, Task};
 use raftworks_fuzz::{Verdict, VerdictCounts};
-use serde::{Deserialize, Serialize};
+pub use report::{Counterexample, Progress, Report, ScenarioResult, Totals};
 
 use crate::api::{CallError, Crash};
 use crate::check::{Note, Problem};
-use crate::program::{Program, ProgramError, Recorder, Transcript};
+use crate::program::{Program, ProgramError, Transcript};
 use crate::random::Rng;
-use crate::run::{self, Outcome, Replay};
+use crate::run::Replay;
 use crate::stage::Stage;
-use crate::trial::{Origin, Plan, SCENARIOS, Trial};
+use crate::trial::{Origin, SCENARIOS, Trial};
 
 /// The seeds that a stage's tests include.
 pub const SEEDS: Range<u32> = 1..201;
@@ -51,139 +56,6 @@ enum Phase {
     /// [`Session::next_job`] hands it out.
     Concluding(Option<Job>),
     Done(Report),
-}
-
-/// Work for a thread or Web Worker.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Job {
-    task: Task,
-    trial: Trial,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-enum Task {
-    /// Runs the trial at this position, and its replacements while the runs are inconclusive.
-    Test(usize),
-    /// Shrinks the trial.
-    Shrink,
-    /// Records the trial, which is expected to fail.
-    RecordFailure,
-    /// Records a trial that has not failed, as an illustration.
-    RecordExample,
-}
-
-/// The result of a [`Job`].
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct JobResult {
-    /// The job, with the trial that it ran last.
-    job: Job,
-    summary: Result<Summary, ProgramError>,
-    /// The notes on that trial, if it has passed.
-    notes: BTreeSet<Note>,
-    /// The inconclusive runs before that trial.
-    replaced: Vec<Summary>,
-    transcript: Transcript,
-}
-
-/// The part of an [`Outcome`] that a session needs.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-struct Summary {
-    #[serde(with = "SerializedVerdict")]
-    verdict: Verdict,
-    calls: u32,
-    /// The digest's upper and lower half, because a JavaScript number cannot hold all of it.
-    digest: [u32; 2],
-}
-
-/// The encoding of a [`Verdict`] in the messages of a Web Worker.
-#[derive(Serialize, Deserialize)]
-#[serde(remote = "Verdict")]
-enum SerializedVerdict {
-    Passed,
-    Failed,
-    Inconclusive,
-}
-
-/// The current activity of a session.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Progress {
-    /// The trials are running.
-    Testing {
-        /// The first trial that has not finished yet.
-        origin: Origin,
-        /// The number of trials before it.
-        done: usize,
-        /// The number of all trials.
-        total: usize,
-    },
-    /// A failure is being shrunk and recorded.
-    Shrinking,
-    /// No trial has failed, or the report is ready.
-    Finishing,
-}
-
-/// The result of a session.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Report {
-    /// The stage is passed.
-    Passed(Totals),
-    /// No trial failed, but too many were inconclusive, so the stage is not passed.
-    Inconclusive(Totals),
-    /// A trial failed.
-    Failed(Counterexample),
-    /// A trial failed, but not when a fresh program repeated it. The servers share state, or the code
-    /// is not deterministic.
-    NotRepeatable(Trial),
-    /// The engine or process failed.
-    Error(ProgramError),
-}
-
-/// The results of a stage in which no trial has failed.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Totals {
-    /// The stage.
-    pub stage: Stage,
-    /// The verdicts of all runs that were not replaced.
-    pub verdicts: VerdictCounts,
-    /// The number of hand-written scenarios that passed.
-    pub scenarios: u64,
-    /// The number of seeds that passed.
-    pub seeds: u64,
-    /// The number of inconclusive seeds that were replaced with others.
-    pub replaced: u64,
-    /// The number of calls in all runs.
-    pub calls: u64,
-    /// The hash of all events in all runs.
-    pub digest: u64,
-    /// The harmless departures from Figure 2, each with the first run that had it.
-    pub notes: BTreeMap<Note, Trial>,
-    /// The hand-written scenarios that were inconclusive.
-    pub inconclusive_scenarios: Vec<Trial>,
-    /// The run to show, with its transcript for a [`Replay`](crate::Replay). For a pass, it is the
-    /// run of the first note if that note can be explained step by step, or else the stage's
-    /// [example](Trial::example).
-    /// Otherwise, it is the first of the inconclusive runs that were not replaced.
-    pub example: (Trial, Transcript),
-}
-
-/// The result of one hand-written scenario.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ScenarioResult {
-    /// The scenario's [key](crate::trial::StageScenario::key).
-    pub key: &'static str,
-    /// The verdict, or `None` if the scenario has not run to its end.
-    pub verdict: Option<Verdict>,
-}
-
-/// A shrunk failure. Pass it to [`Replay::new`](crate::Replay::new).
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Counterexample {
-    /// The failing trial.
-    pub trial: Trial,
-    /// The program's replies.
-    pub transcript: Transcript,
-    /// The hash of the run's events.
-    pub digest: u64,
 }
 
 impl Session {
@@ -256,21 +128,14 @@ impl Session {
     /// Returns the results of the stage's scenarios so far. Runs after the first failure do not
     /// count, even if they have finished.
     pub fn scenarios(&self) -> Vec<ScenarioResult> {
-        let counted = self.results.iter().take(self.done + 1).flatten();
-        let mut results = Vec::new();
-        for scenario in SCENARIOS
+        SCENARIOS
             .iter()
             .filter(|scenario| scenario.first_stage <= self.stage)
-        {
-            let key = scenario.key;
-            let origin = Origin::Scenario(key.to_owned());
-            let result = counted
-                .clone()
-                .find(|result| result.job.trial.origin == origin);
-            let verdict = result.and_then(|result| Some(result.summary.as_ref().ok()?.verdict));
-            results.push(ScenarioResult { key, verdict });
-        }
-        results
+            .map(|scenario| ScenarioResult {
+                key: scenario.key,
+                verdict: self.scenario_verdict(scenario.key),
+            })
+            .collect()
     }
 
     /// Returns the report, once the session is over. Jobs that are still running can be abandoned.
@@ -315,6 +180,18 @@ impl Session {
             Phase::Done(report) => report,
             _ => unreachable!("a session has jobs until it is done"),
         }
+    }
+
+    fn scenario_verdict(&self, key: &str) -> Option<Verdict> {
+        let origin = Origin::Scenario(key.to_owned());
+        // `done` does not include the trial that has ended the tests.
+        let result = self
+            .results
+            .iter()
+            .take(self.done + 1)
+            .flatten()
+            .find(|result| result.job.trial.origin == origin)?;
+        Some(result.summary.as_ref().ok()?.verdict)
     }
 
     fn next_test(&mut self) -> Option<Job> {
@@ -395,19 +272,24 @@ impl Session {
 
     /// Returns the trial of [`Totals::example`].
     fn example(&self) -> Trial {
-        if self.verdicts().verdict() == Verdict::Passed {
-            if let Some((note, trial)) = self.notes().pop_first()
-                && note.has_steps()
-            {
-                return trial;
-            }
-        } else if let Some((result, _)) = self
-            .finished_tests()
+        let trial = if self.verdicts().verdict() == Verdict::Passed {
+            self.trial_of_first_note()
+        } else {
+            self.first_inconclusive_trial()
+        };
+        trial.unwrap_or_else(|| Trial::example(self.stage))
+    }
+
+    /// Returns `None` if there is no note, or if the first cannot be explained step by step.
+    fn trial_of_first_note(&self) -> Option<Trial> {
+        let (note, trial) = self.notes().pop_first()?;
+        note.has_steps().then_some(trial)
+    }
+
+    fn first_inconclusive_trial(&self) -> Option<Trial> {
+        self.finished_tests()
             .find(|(_, summary)| summary.verdict == Verdict::Inconclusive)
-        {
-            return result.job.trial.clone();
-        }
-        Trial::example(self.stage)
+            .map(|(result, _)| result.job.trial.clone())
     }
 
     fn notes(&self) -> BTreeMap<Note, Trial> {
@@ -459,130 +341,6 @@ impl Session {
             Verdict::Inconclusive => Report::Inconclusive(totals),
             Verdict::Failed => unreachable!("a failed trial ends the tests"),
         }
-    }
-}
-
-impl Job {
-    /// Returns whether the job needs a program that has run nothing yet.
-    pub fn needs_fresh_program(&self) -> bool {
-        !matches!(self.task, Task::Test(_))
-    }
-
-    /// Returns whether the job confirms a failure. Its program should then keep the servers apart as
-    /// well as it can, for example in one process each.
-    pub fn needs_isolation(&self) -> bool {
-        self.task == Task::RecordFailure
-    }
-
-    /// Returns the trial that the job runs.
-    pub fn trial(&self) -> &Trial {
-        &self.trial
-    }
-
-    /// Performs the job.
-    pub fn perform(self, program: &Rc<dyn Program>) -> JobResult {
-        match self.task {
-            Task::Test(_) => self.test(program),
-            Task::Shrink => self.shrink(program),
-            Task::RecordFailure | Task::RecordExample => self.run_once(program),
-        }
-    }
-
-    /// Returns the result for a job whose program could not be started or has stopped responding.
-    pub fn fail(self, error: ProgramError) -> JobResult {
-        JobResult {
-            job: self,
-            summary: Err(error),
-            notes: BTreeSet::new(),
-            replaced: Vec::new(),
-            transcript: Transcript::default(),
-        }
-    }
-
-    fn test(self, program: &Rc<dyn Program>) -> JobResult {
-        let mut replaced = Vec::new();
-        let mut result = self.run_once(program);
-        while let Ok(summary) = result.summary
-            && summary.verdict == Verdict::Inconclusive
-            && let Some(trial) = result.job.trial.replacement()
-        {
-            replaced.push(summary);
-            result.job.trial = trial;
-            result = result.job.run_once(program);
-        }
-        JobResult { replaced, ..result }
-    }
-
-    fn shrink(mut self, program: &Rc<dyn Program>) -> JobResult {
-        match self.plan().and_then(|plan| run::shrink(&plan, program)) {
-            Ok(Some(scenario)) => self.trial.shrunk = Some(scenario.to_string()),
-            Ok(None) => {}
-            Err(error) => return self.fail(error),
-        }
-        self.run_once(program)
-    }
-
-    fn run_once(self, program: &Rc<dyn Program>) -> JobResult {
-        let plan = match self.plan() {
-            Ok(plan) => plan,
-            Err(error) => return self.fail(error),
-        };
-
-        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordExample);
-        let recorder = Rc::new(Recorder::new(Rc::clone(program)));
-        let recorded: Rc<dyn Program> = recorder.clone();
-        let outcome = run::run(&plan, &recorded, is_traced);
-
-        let notes = match &outcome {
-            Ok(outcome) if outcome.verdict == Verdict::Passed => {
-                Note::find(&plan, &outcome.calls, outcome.failure.as_ref())
-            }
-            _ => BTreeSet::new(),
-        };
-
-        // A program that has stopped working is not run again, which could take another timeout.
-        let transcript = if is_traced || outcome.is_err() {
-            recorder.take_transcript()
-        } else {
-            Transcript::default()
-        };
-        JobResult {
-            job: self,
-            summary: outcome.map(|outcome| Summary::new(&outcome)),
-            notes,
-            replaced: Vec::new(),
-            transcript,
-        }
-    }
-
-    fn plan(&self) -> Result<Plan, ProgramError> {
-        let invalid = || ProgramError::Failed("the trial is invalid".to_owned());
-        self.trial.plan().ok_or_else(invalid)
-    }
-}
-
-impl JobResult {
-    /// Returns whether the run has failed or has had an error.
-    fn ends_tests(&self) -> bool {
-        match self.summary {
-            Ok(summary) => summary.verdict == Verdict::Failed,
-            Err(_) => true,
-        }
-    }
-}
-
-impl Summary {
-    fn new(outcome: &Outcome) -> Summary {
-        let digest = outcome.world.digest().value();
-        Summary {
-            verdict: outcome.verdict,
-            calls: outcome.calls.len() as u32,
-            digest: [(digest >> 32) as u32, digest as u32],
-        }
-    }
-
-    fn digest(self) -> u64 {
-        u64::from(self.digest[0]) << 32 | u64::from(self.digest[1])
     }
 }
 

@@ -1,9 +1,10 @@
 //! Describes the input that caused a failure, and the values that the checker cannot name.
 //!
-//! A *suspect* is a server that took part in the failing event. If the cluster has not recovered, it
-//! is the first server that is running but silent. A *pause* is a stall of one of a server's threads.
+//! A *suspect* is a server that took part in the failing event or, if the cluster has not
+//! recovered, one whose threads seem [stuck](stuck_threads). A *pause* is a stall of one of a
+//! server's threads.
 
-use std::fmt::Display;
+mod messages;
 
 use raftworks_check::ViolationDetail;
 use raftworks_fuzz::external::{Cause, Failure, FailureKind};
@@ -11,6 +12,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::{Input, MessageInfo, Output, StalledThread, TapeStep};
 use raftworks_sim::{Host, ServerId};
 
+use self::messages::{input_text, message_text};
 use super::servers::recent_messages;
 use super::{Life, outputs};
 use crate::process::message_name;
@@ -28,15 +30,15 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
     let mut sentences = Vec::new();
     let mut suspects = Vec::new();
     for host in world.hosts() {
-        let own = match failure.kind {
+        let evidence = match failure.kind {
             FailureKind::Violation(_) | FailureKind::Panic(_) => {
-                last_step(world, lives, host, failure.event)
+                describe_last_step(world, lives, host, failure.event)
             }
             FailureKind::Liveness if suspects.is_empty() => stuck_threads(world, lives, host),
             _ => None,
         };
-        if let Some(own) = own {
-            sentences.extend(own);
+        if let Some(evidence) = evidence {
+            sentences.extend(evidence);
             suspects.push(host.id());
         }
     }
@@ -45,7 +47,7 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
 
     // Without a stuck server, nothing links a pause to the missing recovery.
     if failure.kind != FailureKind::Liveness || !suspects.is_empty() {
-        sentences.extend(pauses(world, &suspects));
+        sentences.extend(describe_pauses(world, &suspects));
     }
     sentences
 }
@@ -67,18 +69,16 @@ fn violation_details(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -
     }
 }
 
-/// Lists the pauses near the failure, those of `suspects` first. A race on one server may first show
-/// on another, so the others count too.
-fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
-    let (own, others): (Vec<_>, Vec<_>) = world
+/// Lists the pauses near the failure, those of `suspects` first. A race on one server may first
+/// show on another, so the others count too.
+fn describe_pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
+    let (on_suspects, on_others): (Vec<_>, Vec<_>) = world
         .stalls()
         .partition(|stall| suspects.contains(&stall.server));
-    let own = StalledThread::nearest(
-        own,
-        world.now(),
-        MAX_STALLS - others.len().min(OTHER_STALLS),
-    );
-    let others = StalledThread::nearest(others, world.now(), MAX_STALLS - own.len());
+    let reserved = on_others.len().min(OTHER_STALLS);
+    let mut listed = StalledThread::nearest(on_suspects, world.now(), MAX_STALLS - reserved);
+    let room = MAX_STALLS - listed.len();
+    listed.extend(StalledThread::nearest(on_others, world.now(), room));
 
     let count = world.stalls().count();
     let mut sentences = Vec::new();
@@ -88,7 +88,7 @@ fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
         sentences.push("Paused threads:".to_owned());
     }
 
-    for stall in own.into_iter().chain(others) {
+    for stall in listed {
         let StalledThread { server, place, .. } = stall;
         let seconds = stall.time.0 as f64 / 1e6;
         let rounded_ms = stall.duration_us.saturating_add(500) / 1_000;
@@ -100,7 +100,7 @@ fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
 }
 
 /// Describes what `host` did in `event`, if it took part.
-fn last_step(
+fn describe_last_step(
     world: &ScenarioWorld,
     lives: &[Life],
     host: &Host,
@@ -115,19 +115,20 @@ fn last_step(
         .iter()
         .zip(steps)
         .map(|(input, step)| input_text(input, step));
-    let mut sentences = vec![format!("Input of S{id}: {}", sequence(input_texts)?)];
+    let mut sentences = vec![format!("Input of S{id}: {}", join_first_few(input_texts)?)];
 
     // The checker knows only the paper's names, so list the messages that the program has named.
     let sent = steps
         .iter()
         .flat_map(outputs)
         .filter_map(|output| match output {
-            Output::Send { to, message, info } => {
-                Some(format!("{} to S{to}", named(message_name(message)?, info)))
-            }
+            Output::Send { to, message, info } => Some(format!(
+                "{} to S{to}",
+                message_text(message_name(message)?, info)
+            )),
             _ => None,
         });
-    sentences.extend(sequence(sent).map(|sent| format!("Output of S{id}: {sent}")));
+    sentences.extend(join_first_few(sent).map(|sent| format!("Output of S{id}: {sent}")));
 
     if world.capabilities()?.stalls {
         sentences.extend(overlapping_writes(life));
@@ -136,7 +137,7 @@ fn last_step(
 }
 
 /// Joins the first few of `texts`, if there are any.
-fn sequence(mut texts: impl Iterator<Item = String>) -> Option<String> {
+fn join_first_few(mut texts: impl Iterator<Item = String>) -> Option<String> {
     let mut listed: Vec<String> = texts.by_ref().take(MAX_LISTED).collect();
     if listed.is_empty() {
         return None;
@@ -154,8 +155,10 @@ fn stuck_threads(world: &ScenarioWorld, lives: &[Life], host: &Host) -> Option<V
     let id = host.id();
     // The scenario may have crashed or paused a server since it was healed.
     let is_healthy = host.is_running() && world.healed_quorum()?.servers.contains(&id);
-    if !world.capabilities()?.stalls || !is_healthy || recent_messages(world, lives, host).is_some()
-    {
+    if !world.capabilities()?.stalls || !is_healthy {
+        return None;
+    }
+    if recent_messages(world, lives, host).is_some() {
         return None;
     }
 
@@ -177,9 +180,11 @@ fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> 
     let is_vote = |output: &Output| match *output {
         // A candidate's vote for itself shows only in its requests.
         Output::Send {
-            info: MessageInfo::RequestVote { term: own, .. },
+            info: MessageInfo::RequestVote {
+                term: requested, ..
+            },
             ..
-        } => own == term && candidate == voter,
+        } => requested == term && candidate == voter,
         Output::Send { to, info, .. } => to == candidate && info == granted_vote,
         _ => false,
     };
@@ -198,7 +203,7 @@ fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> 
 /// A thread that waits for the disk can lose a race without any pause.
 fn overlapping_writes(life: &Life) -> Option<String> {
     let (last, earlier) = life.steps.split_last()?;
-    // Without a flush, the last step began no write.
+    // Only a flush begins a write in the background.
     flush_token(last)?;
     let previous = earlier
         .iter()
@@ -228,93 +233,6 @@ fn flush_token(step: &TapeStep) -> Option<u64> {
         Output::Flush(token) => Some(*token),
         _ => None,
     })
-}
-
-/// Formats the fields of `info` under the program's own name for the message.
-fn named(name: String, info: &MessageInfo) -> String {
-    let fields: Vec<String> = known_fields(info).into_iter().flatten().collect();
-    if fields.is_empty() {
-        return name;
-    }
-    format!("{name} {{ {} }}", fields.join(", "))
-}
-
-/// Formats each field of `info`, or gives `None` if the program's own message may lack it.
-///
-/// The Go lab's driver gives 0 for a field that it cannot read. It also computes `match_index`
-/// itself, so that field is never listed.
-fn known_fields(info: &MessageInfo) -> Vec<Option<String>> {
-    let always = |name: &str, value: &dyn Display| Some(format!("{name}: {value}"));
-    let nonzero = |name: &str, value: u64| (value != 0).then(|| format!("{name}: {value}"));
-
-    match *info {
-        MessageInfo::RequestVote {
-            term,
-            last_log_index,
-            last_log_term,
-        } => vec![
-            nonzero("term", term),
-            nonzero("last_log_index", last_log_index),
-            nonzero("last_log_term", last_log_term),
-        ],
-        MessageInfo::RequestVoteReply { term, granted } => {
-            vec![nonzero("term", term), always("granted", &granted)]
-        }
-        MessageInfo::RequestPreVoteReply { granted } => vec![always("granted", &granted)],
-        MessageInfo::AppendEntries {
-            term,
-            prev_log_index,
-            prev_log_term,
-            entries,
-            leader_commit,
-        } => vec![
-            nonzero("term", term),
-            always("prev_log_index", &prev_log_index),
-            always("prev_log_term", &prev_log_term),
-            always("entries", &entries),
-            nonzero("leader_commit", leader_commit),
-        ],
-        MessageInfo::AppendEntriesReply { term, success, .. } => {
-            vec![nonzero("term", term), always("success", &success)]
-        }
-        MessageInfo::InstallSnapshot {
-            term,
-            last_included_index,
-            last_included_term,
-        } => vec![
-            nonzero("term", term),
-            nonzero("last_included_index", last_included_index),
-            nonzero("last_included_term", last_included_term),
-        ],
-        MessageInfo::Heartbeat { term } | MessageInfo::InstallSnapshotReply { term, .. } => {
-            vec![nonzero("term", term)]
-        }
-        MessageInfo::RequestPreVote
-        | MessageInfo::HeartbeatReply
-        | MessageInfo::TimeoutNow
-        | MessageInfo::ReadIndex
-        | MessageInfo::ReadIndexReply
-        | MessageInfo::Other => Vec::new(),
-    }
-}
-
-fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {
-    if let Input::Message { message: info, .. } = input
-        && let Some(Input::Message { from, message }) = &step.input
-        && let Some(name) = message_name(message)
-    {
-        return format!("{} from S{from}", named(name, info));
-    }
-
-    match input {
-        Input::Message {
-            from,
-            message: MessageInfo::Other,
-        } => format!("a message from S{from}"),
-        Input::Message { from, message } => format!("{message:?} from S{from}"),
-        Input::Stall(stall) if stall.duration_us == 0 => "the end of all pauses".to_owned(),
-        _ => format!("{input:?}"),
-    }
 }
 
 /// Compares the last command that `server` has applied at `index` with a different one.

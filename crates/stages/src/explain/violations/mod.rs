@@ -1,16 +1,19 @@
 //! Explains violations of the simulator's safety properties.
 
+mod commits;
+mod elections;
+
 use raftworks_check::{Property, Violation, ViolationDetail};
 use raftworks_sim::{Role, ServerId};
-use raftworks_view::describe::{self, capitalize, servers};
-use raftworks_view::i18n::join;
+use raftworks_view::describe::{self, capitalize};
 
-use super::history::{History, Record};
-use super::mistakes::{old_term_commit, removal};
+use super::history::History;
+use super::mistakes::removal;
 use super::narrate::entries;
-use super::panel::{Variable, role_value};
-use super::story::{Cause, Story, cause, story};
-use crate::api::{State, Trigger};
+use super::record::Record;
+use super::story::{Story, cause, story};
+use super::variables::{Variable, role_value};
+use crate::api::Trigger;
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
@@ -24,7 +27,7 @@ pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
     }
 }
 
-/// Returns the rules of the stages that uphold `property`, or none if no rule is specific to it.
+/// Returns rules of the stages that uphold `property`. For some properties, none are listed.
 pub fn related_rules(property: Property) -> Vec<&'static str> {
     match property {
         Property::OneVotePerTerm => vec![t!("rule-one-vote")],
@@ -83,14 +86,14 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             term,
             first,
             second,
-        } if second == call.server => two_leaders(history, call, term.0, first),
+        } if second == call.server => elections::two_leaders(history, call, term.0, first),
         // The checker counts taking the lead as a vote for oneself.
         ViolationDetail::TwoVotes { .. }
             if call.is_elected() && call.after.voted_for != Some(call.server) =>
         {
             Story {
                 property: Some(Property::LeadershipQuorum),
-                ..no_quorum(history, call)
+                ..elections::no_quorum(history, call)
             }
         }
         ViolationDetail::TwoVotes {
@@ -98,7 +101,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             term,
             first,
             second,
-        } if voter == call.server => two_votes(history, call, term.0, first, second),
+        } if voter == call.server => elections::two_votes(history, call, term.0, first, second),
         ViolationDetail::VoteForOutdated {
             voter,
             candidate,
@@ -128,7 +131,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             story!(call, "leader-of-other-term", "rule-terms", term).flagging(Variable::Role)
         }
         ViolationDetail::LeadsWithoutQuorum { leader, .. } if leader == call.server => {
-            no_quorum(history, call)
+            elections::no_quorum(history, call)
         }
         ViolationDetail::TermWrong {
             server,
@@ -151,7 +154,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             tail_kept(history, call)?
         }
         ViolationDetail::AppliedDifferently { server, index } if server == call.server => {
-            applied_differently(history, call, index.0)?
+            commits::applied_differently(history, call, index.0)?
         }
         ViolationDetail::AppliedOutOfOrder {
             server,
@@ -159,14 +162,14 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             before,
         } if server == call.server => out_of_order(history, call, index.0, before.0),
         ViolationDetail::CommitUnjustified { server, commit, .. } if server == call.server => {
-            early_commit(history, call, commit.0)?.flagging(Variable::CommitIndex)
+            commits::early_commit(history, call, commit.0)?.flagging(Variable::CommitIndex)
         }
         ViolationDetail::IndicesOutOfOrder {
             server,
             commit,
             last,
             ..
-        } if commit > last && server == call.server => commit_beyond_log(call),
+        } if commit > last && server == call.server => commits::commit_beyond_log(call),
         ViolationDetail::MatchNotStored {
             leader,
             follower,
@@ -197,143 +200,12 @@ pub(super) fn log_end(index: u64, term: u64) -> String {
     t!("phrase-log-end", count = index, term)
 }
 
-fn two_leaders(history: &History<'_>, call: &Record, term: u64, first: ServerId) -> Story {
-    let election = history
-        .of(first)
-        .find(|record| record.is_elected() && record.after.term == term);
-    story!(call, "two-leaders", "rule-majority", term, first)
-        .after(election)
-        .flagging(Variable::Role)
-}
-
-fn applied_differently(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
-    let first = history.calls.iter().find(|record| record.applies(index))?;
-    let other = first.server;
-
-    let story = story!(
-        call,
-        "applied-differently",
-        "rule-leader-commit",
-        index,
-        other
-    );
-    Some(
-        follower_commit(call, story)
-            .after_entry(history, index, call.after.log.get(index))
-            .after_outcome(first, t!("outcome-applies-other", index))
-            .flagging(Variable::CommitIndex),
-    )
-}
-
 fn after_stepping_down(history: &History<'_>, call: &Record, story: Story) -> Story {
     let step_down = history
         .up_to(call)
         .find(|record| record.before.role == Role::Leader && record.after.role != Role::Leader);
     match step_down {
         Some(earlier) => story.after_outcome(earlier, t!("outcome-steps-down")),
-        None => story,
-    }
-}
-
-fn two_votes(
-    history: &History<'_>,
-    call: &Record,
-    term: u64,
-    first: ServerId,
-    second: ServerId,
-) -> Story {
-    let has_vote = |state: &State| (state.term, state.voted_for) == (term, Some(first));
-    let vote = history
-        .up_to(call)
-        .find(|record| has_vote(&record.after) && !has_vote(&record.before));
-    let name = |id| {
-        if id == call.server {
-            t!("phrase-itself").to_owned()
-        } else {
-            servers(&[id])
-        }
-    };
-
-    let story = story!(
-        call,
-        "two-votes",
-        "rule-one-vote",
-        term,
-        first = name(first),
-        second = name(second)
-    )
-    .after(vote)
-    .flagging(Variable::VotedFor);
-
-    if second == call.server {
-        story
-            .because(cause!("cause-same-term"))
-            .with_rule(t!("rule-campaign"))
-    } else if has_vote(&call.before) {
-        story.because(cause!("cause-vote-overwritten", first))
-    } else {
-        story
-    }
-}
-
-fn no_quorum(history: &History<'_>, call: &Record) -> Story {
-    let term = call.after.term;
-    let majority = history.majority();
-    let calls = history.in_term(call);
-    let votes: Vec<&Record> = calls
-        .iter()
-        .copied()
-        .filter(|record| record.receives_vote(term))
-        .collect();
-    let mut voters = call.with_peers(votes.iter().copied());
-    let has_own_vote = calls
-        .iter()
-        .any(|record| record.after.voted_for == Some(call.server));
-    if !has_own_vote {
-        voters.retain(|&voter| voter != call.server);
-    }
-
-    let count = voters.len();
-    let size = history.size();
-    let story = story!(
-        call,
-        "no-quorum",
-        "rule-majority",
-        term,
-        count,
-        voters = servers(&voters),
-        majority,
-        size
-    )
-    .after(calls.first().copied())
-    .after(votes.iter().copied())
-    .flagging(Variable::Role);
-
-    if call.before.role == Role::Follower {
-        return story.because(cause!("cause-not-a-candidate"));
-    }
-    // The server's own vote needs no reply, so as many replies as voters suggest a duplicate.
-    if count > 0 && votes.len() >= count {
-        return story.because(cause!("cause-duplicate-vote"));
-    }
-
-    let late_vote = calls.iter().copied().rfind(|record| {
-        record.receives_agreement() && record.vote_reply().is_some_and(|old| old.term < term)
-    });
-    if let Some(vote) = late_vote {
-        return story.because(cause!("cause-late-vote")).after([vote]);
-    }
-    if call.vote_reply().is_some() && !call.receives_agreement() {
-        return story.because(cause!("cause-refusal-counted"));
-    }
-
-    let earlier_vote = history.since_start(call).into_iter().rfind(|record| {
-        record.after.term < term
-            && record.receives_vote(record.before.term)
-            && record.peer().is_some_and(|peer| !voters.contains(&peer))
-    });
-    match earlier_vote {
-        Some(vote) => story.because(cause!("cause-earlier-votes")).after([vote]),
         None => story,
     }
 }
@@ -361,120 +233,19 @@ fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
 }
 
 fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
-    let (story, earlier) = if index > previous {
+    let story = if index > previous {
         let skipped = entries(previous + 1, index - 1);
-        (
-            story!(call, "apply-skipped", "rule-apply", index, skipped),
-            previous,
-        )
+        story!(call, "apply-skipped", "rule-apply", index, skipped)
     } else {
-        (
-            story!(call, "applied-again", "rule-apply", index, previous),
-            index,
-        )
+        story!(call, "applied-again", "rule-apply", index, previous)
     };
 
+    // This is the entry before the gap, or the one that is applied again.
+    let earlier = index.min(previous);
     let calls = history.since_start(call);
     match calls.iter().find(|record| record.applies(earlier)) {
         Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
         None => story.after(calls.first().copied().filter(|start| start.moment > 0)),
-    }
-}
-
-/// Checks whether a leader would commit `index` if it sorted its servers' indexes as strings.
-fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> {
-    let matches = call.after.match_index.iter().map(|&(_, matched)| matched);
-    let mut all: Vec<u64> = matches.chain([call.after.log.last_index()]).collect();
-    all.sort_unstable();
-
-    // In ascending order, the index at this position is the highest that a majority has.
-    let position = history.size() - history.majority();
-    let mut as_text = all.clone();
-    as_text.sort_by_key(u64::to_string);
-    if all.len() != history.size() || as_text[position] != index || all[position] >= index {
-        return None;
-    }
-    Some(cause!("cause-text-sort", indexes = join(&all, ", ")))
-}
-
-fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
-    let Some(entry) = call.after.log.get(index) else {
-        return Some(commit_beyond_log(call));
-    };
-    if call.after.role != Role::Leader {
-        let story = story!(call, "follower-commit", "rule-follower-commit", index);
-        return Some(follower_commit(call, story).after_entry(history, index, Some(entry)));
-    }
-
-    let holders = history.holders(call, index, entry);
-    let majority = history.majority();
-    if holders.len() >= majority {
-        // A majority suffices for an entry of the leader's own term (§5.4.2).
-        if entry.term >= call.after.term {
-            return None;
-        }
-        return Some(old_term_commit(history, call, index));
-    }
-
-    let count = holders.len();
-    let holders = servers(&holders);
-    let size = history.size();
-    let mut story = story!(
-        call,
-        "minority-commit",
-        "rule-leader-commit",
-        index,
-        holders,
-        count,
-        majority,
-        size
-    );
-
-    let term = call.after.term;
-    if let Some((_, old)) = call.append_reply()
-        && old.term != term
-    {
-        story = story
-            .because(cause!("cause-match-old-term", old = old.term, term))
-            .with_rule(t!("rule-progress"));
-    } else if let Some(cause) = text_sort(history, call, index) {
-        story = story.because(cause);
-    }
-    Some(story.after_entry(history, index, Some(entry)))
-}
-
-fn commit_beyond_log(call: &Record) -> Story {
-    let commit = call.after.commit_index;
-    let last = call.after.log.last_index();
-    let story = story!(
-        call,
-        "commit-beyond-log",
-        "rule-leader-commit",
-        commit,
-        last
-    );
-    follower_commit(call, story).flagging(Variable::CommitIndex)
-}
-
-/// Adds the part of the request that does not justify the new `commitIndex`.
-fn follower_commit(call: &Record, story: Story) -> Story {
-    let Some((_, request)) = call.append_request() else {
-        return story;
-    };
-    let story = story.with_rule(t!("rule-follower-commit"));
-
-    let commit = call.after.commit_index;
-    if !call.agrees() {
-        story.because(cause!("cause-commit-on-refusal"))
-    } else if commit > request.leader_commit {
-        story.because(cause!(
-            "cause-beyond-leader-commit",
-            commit = request.leader_commit
-        ))
-    } else if commit > request.last_index() {
-        story.because(cause!("cause-unverified", index = request.last_index()))
-    } else {
-        story
     }
 }
 

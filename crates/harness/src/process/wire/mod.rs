@@ -1,21 +1,28 @@
 //! Encodes the inputs and decodes the replies of the process protocol.
 //!
-//! Each decoding error continues a sentence that starts with "the program", and names the field.
+//! Each decoding error continues a sentence that starts with "the program".
+//!
+//! - `request`: encodes the inputs.
+//! - `object`: reads the fields of a reply, from which this file builds its meaning.
 
-use std::collections::BTreeMap;
+mod object;
+mod request;
+
 use std::fmt;
 
 use raftworks_sim::external::{
-    Capabilities, Change, EntryInfo, EntryKind, Input, LogChange, Membership, NodeError,
-    NodeErrorKind, Opaque, Output, Setup, Stall, StepResult,
+    Capabilities, EntryInfo, EntryKind, LogChange, Membership, NodeError, NodeErrorKind, Opaque,
+    Output, StepResult,
 };
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::value::RawValue;
+
+pub(super) use self::object::{Object, parse_reply};
+use self::object::{Path, invalid};
+pub(super) use self::request::{Call, Request, to_line};
 
 /// The version of the protocol.
 const VERSION: u64 = 1;
-/// The largest integer below which a double has no gaps.
-const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
 /// The maximum length of a program's name and of its version.
 const MAX_NAME_CHARS: usize = 100;
 /// The length at which the text of an exception is cut off.
@@ -58,269 +65,6 @@ pub(crate) fn message_name(message: &Opaque) -> Option<String> {
     Some(printable(name, MAX_NAME_CHARS))
 }
 
-/// An input, without its sequence number.
-#[derive(Serialize)]
-pub(super) struct Request<'a> {
-    #[serde(flatten)]
-    body: Body<'a>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    node: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    now_us: Option<u64>,
-}
-
-/// The kinds of input, which `docs/protocol.md` specifies.
-#[derive(Serialize)]
-#[serde(tag = "type", rename_all = "snake_case")]
-enum Body<'a> {
-    Hello {
-        protocol: u64,
-    },
-    Start {
-        #[serde(flatten)]
-        setup: Setup,
-        disk: Vec<&'a RawValue>,
-    },
-    Timer,
-    Message {
-        from: u64,
-        message: &'a RawValue,
-    },
-    Flushed {
-        token: u64,
-    },
-    Propose {
-        command: u64,
-    },
-    Read {
-        read: u64,
-    },
-    LeaseRead {
-        read: u64,
-    },
-    ElectionTimeout,
-    ChangeMembership {
-        change: &'a Change,
-    },
-    TransferLeadership {
-        target: u64,
-    },
-    Compact,
-    PauseApply,
-    ResumeApply,
-    Stall(Stall),
-    Stacks,
-    Drop,
-}
-
-impl<'a> Request<'a> {
-    pub(super) fn hello() -> Request<'a> {
-        Request::untimed(None, Body::Hello { protocol: VERSION })
-    }
-
-    pub(super) fn start(node: u64, setup: &Setup, disk: &'a [Opaque]) -> Request<'a> {
-        let mut setup = setup.clone();
-        // Every language and every random number generator can take 32 bits.
-        setup.seed >>= 32;
-        setup.cluster_seed >>= 32;
-        setup.max_entries_per_message = setup.max_entries_per_message.min(MAX_SAFE_INTEGER);
-
-        let disk = disk.iter().map(Json::unwrap).collect();
-        Request::untimed(Some(node), Body::Start { setup, disk })
-    }
-
-    pub(super) fn step(node: u64, now_us: u64, input: &'a Input<Opaque>) -> Request<'a> {
-        let body = match *input {
-            Input::Timer => Body::Timer,
-            Input::Message { from, ref message } => Body::Message {
-                from,
-                message: Json::unwrap(message),
-            },
-            Input::Flushed(token) => Body::Flushed { token },
-            Input::Propose(command) => Body::Propose { command },
-            Input::Read(read) => Body::Read { read },
-            Input::LeaseRead(read) => Body::LeaseRead { read },
-            Input::ElectionTimeout => Body::ElectionTimeout,
-            Input::ChangeMembership(ref change) => Body::ChangeMembership { change },
-            Input::TransferLeadership(target) => Body::TransferLeadership { target },
-            Input::Compact => Body::Compact,
-            Input::PauseApply => Body::PauseApply,
-            Input::ResumeApply => Body::ResumeApply,
-            Input::Stall(stall) => Body::Stall(stall),
-        };
-        Request {
-            body,
-            node: Some(node),
-            now_us: Some(now_us),
-        }
-    }
-
-    pub(super) fn stacks(node: u64) -> Request<'a> {
-        Request::untimed(Some(node), Body::Stacks)
-    }
-
-    pub(super) fn drop(node: u64) -> Request<'a> {
-        Request::untimed(Some(node), Body::Drop)
-    }
-
-    fn untimed(node: Option<u64>, body: Body<'a>) -> Request<'a> {
-        Request {
-            body,
-            node,
-            now_us: None,
-        }
-    }
-}
-
-/// The input of the handler API, without its sequence number.
-#[derive(Serialize)]
-#[serde(tag = "type", rename = "call")]
-pub(super) struct Call<T> {
-    #[serde(flatten)]
-    pub(super) fields: T,
-}
-
-/// Returns the line to send for `input`, including its line break.
-pub(super) fn to_line(seq: u64, input: &impl Serialize) -> String {
-    #[derive(Serialize)]
-    struct Line<T> {
-        seq: u64,
-        #[serde(flatten)]
-        input: T,
-    }
-
-    serde_json::to_string(&Line { seq, input }).expect("an input is plain data") + "\n"
-}
-
-/// The fields of a JSON object that have not been decoded yet.
-pub(super) struct Object<'a> {
-    fields: BTreeMap<String, &'a RawValue>,
-    path: Path,
-}
-
-/// The position of an object in a reply.
-#[derive(Clone, Copy)]
-enum Path {
-    Reply,
-    Output(usize),
-    Log,
-    Entry(usize),
-}
-
-/// Formats the prefix of the object's field names.
-impl fmt::Display for Path {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Path::Reply => Ok(()),
-            Path::Output(index) => write!(f, "outputs[{index}]."),
-            Path::Log => f.write_str("log."),
-            Path::Entry(index) => write!(f, "log.entries[{index}]."),
-        }
-    }
-}
-
-impl<'a> Object<'a> {
-    fn nested(value: &'a RawValue, path: Path) -> Result<Object<'a>, String> {
-        let fields = serde_json::from_str(value.get()).map_err(|_| {
-            let name = path.to_string();
-            invalid(name.trim_end_matches('.'), "expected an object")
-        })?;
-        Ok(Object { fields, path })
-    }
-
-    /// Returns the fields that are left as a JSON object.
-    pub(super) fn to_json(&self) -> String {
-        serde_json::to_string(&self.fields).expect("the keys are strings")
-    }
-
-    /// Removes a field that may be absent or `null`.
-    fn optional<T: Deserialize<'a>>(&mut self, name: &str) -> Result<Option<T>, String> {
-        match self.fields.remove(name) {
-            Some(value) => self.decode(name, value),
-            None => Ok(None),
-        }
-    }
-
-    fn required<T: Deserialize<'a>>(&mut self, name: &str) -> Result<T, String> {
-        match self.fields.remove(name) {
-            Some(value) => self.decode(name, value),
-            None => Err(format!("replied without `{}{name}`", self.path)),
-        }
-    }
-
-    /// Removes an optional field that only a program with `capability` may send.
-    fn declared<T: Deserialize<'a>>(
-        &mut self,
-        name: &str,
-        (capability, is_declared): (&str, bool),
-    ) -> Result<Option<T>, String> {
-        match self.optional(name)? {
-            Some(_) if !is_declared => Err(format!(
-                "replied with `{}{name}`, but did not declare the capability `{capability}`",
-                self.path
-            )),
-            value => Ok(value),
-        }
-    }
-
-    fn decode<T: Deserialize<'a>>(&self, name: &str, value: &'a RawValue) -> Result<T, String> {
-        let mut json = serde_json::Deserializer::from_str(value.get());
-        serde_path_to_error::deserialize(&mut json).map_err(|error| {
-            let mut field = format!("{}{name}", self.path);
-            if error.path().iter().next().is_some() {
-                field = format!("{field}.{}", error.path());
-            }
-
-            // The program's author need not know Rust's names for types.
-            let reason = without_position(error.inner())
-                .replace("expected u64", "expected a non-negative integer");
-            invalid(&field, &reason)
-        })
-    }
-
-    /// Rejects the fields that are left.
-    fn finish(self) -> Result<(), String> {
-        if let Some(name) = self.fields.keys().next() {
-            return Err(format!(
-                "replied with the unknown field `{}{name}`",
-                self.path
-            ));
-        }
-        Ok(())
-    }
-}
-
-fn invalid(field: &str, reason: &str) -> String {
-    format!("replied with an invalid `{field}`: {reason}")
-}
-
-fn without_position(error: &serde_json::Error) -> String {
-    let text = error.to_string();
-    let position = format!(" at line {} column {}", error.line(), error.column());
-    text.strip_suffix(&position).unwrap_or(&text).to_owned()
-}
-
-/// Parses the reply to the input with the number `seq`.
-pub(super) fn reply(line: &[u8], seq: u64) -> Result<Object<'_>, String> {
-    const HINT: &str = "debugging output belongs on standard error";
-    let fields = serde_json::from_slice(line.trim_ascii_end()).map_err(|error| {
-        let reason = without_position(&error);
-        let column = error.column().max(1);
-        format!("wrote a line that is not a JSON object ({reason} at column {column}); {HINT}")
-    })?;
-
-    let mut reply = Object {
-        fields,
-        path: Path::Reply,
-    };
-    match reply.required::<u64>("seq")? {
-        number if number == seq => Ok(reply),
-        number => Err(format!(
-            "replied with `seq` {number} to input {seq}; each input needs exactly one reply"
-        )),
-    }
-}
-
 /// A program's reply to `hello`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Hello {
@@ -346,7 +90,7 @@ pub(super) enum Api {
     Handlers,
 }
 
-pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
+pub(super) fn decode_hello(mut reply: Object<'_>) -> Result<Hello, String> {
     if let Some(error) = reply.optional::<String>("error")? {
         return Err(format!("refused the handshake: {error}"));
     }
@@ -390,7 +134,6 @@ pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
     Ok(hello)
 }
 
-/// Checks that a program's name and version are fit to print in reports.
 fn check_name(name: &str, version: &str) -> Result<(), String> {
     if name.trim().is_empty() {
         return Err(invalid("name", "it is empty"));
@@ -424,10 +167,12 @@ pub(super) fn step_result(
         outputs: outputs
             .into_iter()
             .enumerate()
-            .map(|(index, value)| output(Object::nested(value, Path::Output(index))?, capabilities))
+            .map(|(index, value)| {
+                decode_output(Object::nested(value, Path::Output(index))?, capabilities)
+            })
             .collect::<Result<_, _>>()?,
         status: reply.declared("status", ("reports_status", capabilities.reports_status))?,
-        log: log.map(log_change).transpose()?,
+        log: log.map(decode_log_change).transpose()?,
     };
     reply.finish()?;
     Ok(Ok(result))
@@ -481,7 +226,7 @@ enum OutputType {
     Stalled,
 }
 
-fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, String> {
+fn decode_output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, String> {
     let output = match object.required("type")? {
         OutputType::Send => Output::Send {
             to: object.required("to")?,
@@ -519,7 +264,7 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
     Ok(output)
 }
 
-fn log_change(value: &RawValue) -> Result<LogChange, String> {
+fn decode_log_change(value: &RawValue) -> Result<LogChange, String> {
     let mut object = Object::nested(value, Path::Log)?;
     let first = object.required("first")?;
     let entries: Vec<&RawValue> = object.required("entries")?;
@@ -528,12 +273,12 @@ fn log_change(value: &RawValue) -> Result<LogChange, String> {
     let entries = entries
         .into_iter()
         .enumerate()
-        .map(|(index, value)| entry(Object::nested(value, Path::Entry(index))?))
+        .map(|(index, value)| decode_entry(Object::nested(value, Path::Entry(index))?))
         .collect::<Result<_, _>>()?;
     Ok(LogChange { first, entries })
 }
 
-fn entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
+fn decode_entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
     let term = object.required("term")?;
     let members: Option<Box<Membership>> = object.optional("membership")?;
     let kind = match (object.optional("command")?, members) {

@@ -1,7 +1,9 @@
 //! Decodes and validates the reply of a program.
 //!
-//! A malformed envelope is the fault of a client library, and is a [`ProgramError`]. An invalid value
-//! inside it is the learner's mistake, and is described by [`Invalid`].
+//! A malformed envelope is the fault of a client library, and is a [`ProgramError`]. An invalid
+//! value inside it is the learner's mistake, and is described by [`Invalid`].
+
+mod validate;
 
 use std::sync::Arc;
 
@@ -10,13 +12,14 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::{
-    AppendEntries, CallError, Crash, Effect, EffectKind, Entry, Limit, Log, Reply, Request,
-    RequestVote, Rpc, Saved, State, Timer, Trigger,
+    AppendEntries, CallError, Crash, Effect, EffectKind, Limit, Log, Reply, Request, RequestVote,
+    Rpc, Saved, State, Timer, Trigger,
 };
 use crate::program::{MAX_REPLY_BYTES, ProgramError};
+use validate::{MAX_NUMBER, Place, parse_command, printable, whole_number};
 
-/// The largest term or index.
-const MAX_NUMBER: u64 = u32::MAX as u64;
+pub use validate::{Expected, Invalid, Source};
+
 /// The longest delay of a timer, in milliseconds. Longer ones are shortened to this.
 const MAX_DELAY_MS: f64 = 1e9;
 /// [`MAX_DELAY_MS`] in microseconds. A delay of `Infinity` is shortened to this value, so it stands
@@ -25,8 +28,6 @@ pub(crate) const STOPPED_US: u64 = MAX_DELAY_MS as u64 * 1_000;
 const MAX_EFFECTS: usize = 1_000;
 /// The length at which text from the program is cut off.
 const MAX_TEXT_CHARS: usize = 300;
-/// The length at which an invalid value is cut off.
-const MAX_VALUE_CHARS: usize = 60;
 const MAX_RPC_NAME_BYTES: usize = 40;
 /// The fields of a reply's `state`.
 const VARIABLES: [&str; 8] = [
@@ -39,67 +40,6 @@ const VARIABLES: [&str; 8] = [
     "nextIndex",
     "votes",
 ];
-
-/// A value that our API does not accept.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Invalid {
-    /// The place where the value occurred.
-    pub source: Source,
-    /// The name of the variable, argument or field, such as `log[2].term`.
-    pub path: String,
-    /// The value as JSON, or `None` for `undefined`, `null` and `NaN`, which JSON cannot tell apart.
-    pub found: Option<String>,
-    /// The values that are accepted.
-    pub expected: Expected,
-    /// The line of the call to our API, if known.
-    pub line: Option<u32>,
-}
-
-/// The place where an invalid value occurred.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Source {
-    /// A top-level variable.
-    Variable,
-    /// An argument of this function of our API, or a field of it.
-    Argument(&'static str),
-    /// A field of a request with this name.
-    Request(String),
-    /// The handler's return value, whose path is `reply`, or a field of it.
-    Reply,
-}
-
-/// A description of valid values.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Expected {
-    /// A whole number that is not negative.
-    WholeNumber,
-    /// `true` or `false`.
-    Boolean,
-    /// An object.
-    Object,
-    /// An array.
-    Array,
-    /// `"follower"`, `"candidate"` or `"leader"`.
-    Role,
-    /// A server ID or `null`.
-    Vote,
-    /// One of `peers`.
-    Peer,
-    /// `{ term, command }`.
-    Entry,
-    /// `{ term: 0 }`.
-    Placeholder,
-    /// The name of an RPC, such as `"RequestVote"`.
-    RpcName,
-    /// `"election"` or `"heartbeat"`.
-    TimerName,
-    /// A number of milliseconds that is at least 1.
-    Delay,
-    /// The index of a log entry, from 1 to this last index.
-    LogIndex(u64),
-    /// The argument of `onClientRead`.
-    Read,
-}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -198,28 +138,19 @@ pub(super) fn decode(
         saved: before.saved.clone(),
     };
     let state = decoder.state(&envelope.state, &before.log);
-    // Without a valid state, the end of the log is unknown, so `apply` accepts any index above 0.
+    // Without a valid state, the end of the log is unknown, so `apply` is not checked against it.
     let last_index = state
         .as_ref()
         .map_or(MAX_NUMBER, |state| state.log.last_index());
 
-    // Keep the valid effects even after an error, so that the console output is complete.
-    let mut effects = Vec::new();
-    let mut first_error = None;
-    for effect in envelope.effects {
-        let line = effect.line;
-        match decoder.effect(effect, last_index) {
-            Ok(kind) => effects.push(Effect { kind, line }),
-            Err(error) => {
-                first_error.get_or_insert(Invalid { line, ..error });
-            }
-        }
-    }
+    let (effects, first_error) = decoder.effects(envelope.effects, last_index);
 
+    // An invalid call to our API may have caused the crash, and a crash may have left the state
+    // half updated. Reporting them in this order points the learner to the likely cause.
     let result = envelope.result;
     let outcome = match (first_error, envelope.failure) {
         (Some(invalid), _) => Err(CallError::Invalid(invalid)),
-        (None, Some(crash)) => Err(CallError::Crash(bounded(crash))),
+        (None, Some(crash)) => Err(CallError::Crash(with_printable_texts(crash))),
         (None, None) => state
             .and_then(|state| Ok((state, reply_to(trigger, before.term, &result)?)))
             .map_err(CallError::Invalid),
@@ -249,7 +180,7 @@ fn share_if_unchanged(state: State, before: &Arc<State>) -> Arc<State> {
     Arc::new(state)
 }
 
-/// Decodes a handler's `result` if `trigger` is a request. `own_term` is the term before the call.
+/// `own_term` is the server's term before the call.
 fn reply_to(trigger: &Trigger, own_term: u64, result: &Value) -> Result<Option<Reply>, Invalid> {
     let Trigger::Request { request, .. } = trigger else {
         return Ok(None);
@@ -260,11 +191,11 @@ fn reply_to(trigger: &Trigger, own_term: u64, result: &Value) -> Result<Option<R
     if is_old && result.is_null() {
         return Ok(None);
     }
-    reply(&request.rpc, result)
+    decode_reply(&request.rpc, result)
 }
 
 /// Decodes a reply. A custom RPC need not have one.
-fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
+fn decode_reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
     let json = Arc::new(value.clone());
     let flag = match rpc {
         Rpc::RequestVote(_) => "voteGranted",
@@ -353,6 +284,23 @@ impl Decoder {
             .collect()
     }
 
+    /// Returns the valid effects, and the error of the first invalid one. Those after an error are
+    /// kept, so that the console output is complete.
+    fn effects(&mut self, raw: Vec<RawEffect>, last_index: u64) -> (Vec<Effect>, Option<Invalid>) {
+        let mut effects = Vec::new();
+        let mut first_error = None;
+        for effect in raw {
+            let line = effect.line;
+            match self.effect(effect, last_index) {
+                Ok(kind) => effects.push(Effect { kind, line }),
+                Err(error) => {
+                    first_error.get_or_insert(Invalid { line, ..error });
+                }
+            }
+        }
+        (effects, first_error)
+    }
+
     fn effect(&mut self, mut effect: RawEffect, last_index: u64) -> Result<EffectKind, Invalid> {
         // No function has more than three arguments, and a missing one counts as `null`.
         effect.args.resize(3, Value::Null);
@@ -364,15 +312,16 @@ impl Decoder {
             Function::Send => self.send(first, second, third)?,
             Function::SetTimer => set_timer(first, second)?,
             Function::Save => {
-                self.save(first)?;
+                self.update_disk(first)?;
                 EffectKind::Save
             }
             Function::Apply => {
-                let in_log =
+                let as_log_index =
                     |value| whole_number(value).filter(|index| (1..=last_index).contains(index));
                 let at = Place(&Source::Argument("apply"));
-                let index = at.check("index", first, Expected::LogIndex(last_index), in_log)?;
-                EffectKind::Apply(index, command(second))
+                let index =
+                    at.check("index", first, Expected::LogIndex(last_index), as_log_index)?;
+                EffectKind::Apply(index, parse_command(second))
             }
             Function::Answer => {
                 let at = Place(&Source::Argument("answer"));
@@ -387,18 +336,18 @@ impl Decoder {
 
     fn send(&self, peer: &Value, name: &Value, json: Value) -> Result<EffectKind, Invalid> {
         let at = Place(&Source::Argument("send"));
-        let is_peer = |value| self.server(value).filter(|&id| id != self.me);
-        let to = at.check("peer", peer, Expected::Peer, is_peer)?;
+        let as_peer = |value| self.server(value).filter(|&id| id != self.me);
+        let to = at.check("peer", peer, Expected::Peer, as_peer)?;
         let name = at.check("name", name, Expected::RpcName, rpc_name)?;
         at.check("request", &json, Expected::Object, Value::as_object)?;
 
-        let rpc = rpc(name, &json)?;
+        let rpc = decode_rpc(name, &json)?;
         let name = name.to_owned();
         Ok(EffectKind::Send(to, Arc::new(Request { name, json, rpc })))
     }
 
-    /// Updates the disk. A field that is left out keeps its saved value.
-    fn save(&mut self, state: &Value) -> Result<(), Invalid> {
+    /// Applies a call of `save`. A field that is left out keeps its saved value.
+    fn update_disk(&mut self, state: &Value) -> Result<(), Invalid> {
         let at = Place(&Source::Argument("save"));
         let fields = at.check("state", state, Expected::Object, Value::as_object)?;
 
@@ -434,8 +383,8 @@ fn set_timer(name: &Value, ms: &Value) -> Result<EffectKind, Invalid> {
         }
     })?;
 
-    let is_delay = |value: &Value| value.as_f64().filter(|&ms| ms >= 1.0);
-    let ms = at.check("ms", ms, Expected::Delay, is_delay)?;
+    let as_delay = |value: &Value| value.as_f64().filter(|&ms| ms >= 1.0);
+    let ms = at.check("ms", ms, Expected::Delay, as_delay)?;
     let delay_us = (ms.min(MAX_DELAY_MS) * 1_000.0).round() as u64;
     Ok(EffectKind::SetTimer(timer, delay_us))
 }
@@ -451,7 +400,7 @@ fn rpc_name(value: &Value) -> Option<&str> {
     })
 }
 
-fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
+fn decode_rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
     let source = Source::Request(name.to_owned());
     let at = Place(&source);
     let number = |field| at.number(field, &request[field]);
@@ -486,74 +435,7 @@ fn is_pre_vote(request: &Value) -> bool {
         .any(|(name, _)| name.replace('_', "").to_lowercase().ends_with("prevote"))
 }
 
-/// Validates the values from one source.
-#[derive(Clone, Copy)]
-struct Place<'a>(&'a Source);
-
-impl Place<'_> {
-    fn invalid(self, path: &str, value: &Value, expected: Expected) -> Invalid {
-        let found = (!value.is_null()).then(|| printable(&value.to_string(), MAX_VALUE_CHARS));
-        Invalid {
-            source: self.0.clone(),
-            path: path.to_owned(),
-            found,
-            expected,
-            line: None,
-        }
-    }
-
-    fn check<'v, T>(
-        self,
-        path: &str,
-        value: &'v Value,
-        expected: Expected,
-        read: impl FnOnce(&'v Value) -> Option<T>,
-    ) -> Result<T, Invalid> {
-        read(value).ok_or_else(|| self.invalid(path, value, expected))
-    }
-
-    fn number(self, path: &str, value: &Value) -> Result<u64, Invalid> {
-        self.check(path, value, Expected::WholeNumber, whole_number)
-    }
-
-    fn entries(self, path: &str, value: &Value) -> Result<Vec<Entry>, Invalid> {
-        let items = self.check(path, value, Expected::Array, Value::as_array)?;
-        let entry = |(index, item): (usize, &Value)| match whole_number(&item["term"]) {
-            Some(term) => {
-                let command = command(&item["command"]);
-                Ok(Entry { term, command })
-            }
-            None if item.is_object() => {
-                let path = format!("{path}[{index}].term");
-                Err(self.invalid(&path, &item["term"], Expected::WholeNumber))
-            }
-            None => Err(self.invalid(&format!("{path}[{index}]"), item, Expected::Entry)),
-        };
-
-        items.iter().enumerate().map(entry).collect()
-    }
-
-    fn log(self, value: &Value) -> Result<Log, Invalid> {
-        if value.is_array() && whole_number(&value[0]["term"]) != Some(0) {
-            return Err(self.invalid("log[0]", &value[0], Expected::Placeholder));
-        }
-        Ok(Log(self.entries("log", value)?.into()))
-    }
-}
-
-/// Accepts `2.0` too, because some languages write whole numbers that way.
-fn whole_number(value: &Value) -> Option<u64> {
-    let is_whole = |number: &f64| number.fract() == 0.0 && *number >= 0.0;
-    let number = value.as_f64().filter(is_whole)? as u64;
-    (number <= MAX_NUMBER).then_some(number)
-}
-
-/// The inverse of [`command_text`](super::command_text).
-fn command(value: &Value) -> Option<u64> {
-    value.as_str()?.strip_prefix("cmd")?.parse().ok()
-}
-
-fn bounded(mut crash: Crash) -> Crash {
+fn with_printable_texts(mut crash: Crash) -> Crash {
     let texts = match &mut crash {
         Crash::Exception { name, message, .. } => [name.as_mut(), Some(message)],
         Crash::Unavailable { name, .. } => [Some(name), None],
@@ -563,20 +445,4 @@ fn bounded(mut crash: Crash) -> Crash {
         *text = printable(text, MAX_TEXT_CHARS);
     }
     crash
-}
-
-/// Shortens `text` and replaces its control characters, which could drive a terminal.
-fn printable(text: &str, max_chars: usize) -> String {
-    let mut chars = text.chars().map(|character| {
-        if character.is_control() {
-            ' '
-        } else {
-            character
-        }
-    });
-    let mut shown: String = chars.by_ref().take(max_chars).collect();
-    if chars.next().is_some() {
-        shown.push('…');
-    }
-    shown
 }

@@ -1,17 +1,21 @@
 //! Explains calls that break a rule of Figure 2 or of the API.
 
-use raftworks_sim::{Role, ServerId};
-use raftworks_view::describe::servers;
+mod disk;
+mod reads;
 
-use super::history::{History, Record};
-use super::panel::{Variable, role_value, vote_value};
-use super::story::{Cause, Story, Target, cause, story};
+use raftworks_sim::{Role, ServerId};
+
+use super::history::History;
+use super::record::Record;
+use super::story::{Story, Target, cause, story};
 use super::stuck;
 use super::text::escape;
-use crate::api::{State, Timer, Trigger, command_text};
-use crate::check::{Mistake, Persistent};
+use super::variables::{Variable, role_value, vote_value};
+use crate::api::{Timer, command_text};
+use crate::check::Mistake;
 use crate::t;
 
+/// The length at which a handler's return value is cut off.
 const MAX_RESULT_CHARS: usize = 40;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) -> Story {
@@ -61,12 +65,12 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         Mistake::AppliedWrongCommand(index) => wrong_command(call, index),
         Mistake::CommandNotAppended => command_not_appended(call),
         Mistake::CommandNotAccepted => {
-            let result = result(call);
+            let result = describe_result(call);
             story!(call, "command-not-accepted", "rule-command", result)
         }
         Mistake::EntryResent { follower, index } => resent(history, call, follower, index),
-        Mistake::NotSaved(variable) => not_saved(history, call, variable),
-        Mistake::NotRestored(variable) => not_restored(history, call, variable),
+        Mistake::NotSaved(variable) => disk::not_saved(history, call, variable),
+        Mistake::NotRestored(variable) => disk::not_restored(history, call, variable),
         Mistake::ReadNotAccepted(read) => {
             story!(call, "read-not-accepted", "rule-accept-read", read)
                 .after(history.read_arrival(call, read))
@@ -75,17 +79,14 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             read,
             applied,
             acknowledged,
-        } => {
-            let story = story!(call, "stale-read", "rule-read", applied, acknowledged);
-            stale_read(history, call, read, acknowledged, story)
-        }
-        Mistake::UnconfirmedRead(read) => unconfirmed_read(history, call, read),
-        Mistake::EarlyRead { read, index } => early_read(history, call, read, index),
+        } => reads::stale_read(history, call, read, applied, acknowledged),
+        Mistake::UnconfirmedRead(read) => reads::unconfirmed_read(history, call, read),
+        Mistake::EarlyRead { read, index } => reads::early_read(history, call, read, index),
     }
 }
 
 /// Describes the return value of `call`, as the object of a sentence.
-pub(super) fn result(call: &Record) -> String {
+pub(super) fn describe_result(call: &Record) -> String {
     if call.result.is_null() {
         return t!("phrase-nothing").to_owned();
     }
@@ -337,18 +338,23 @@ fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
                 .after_entry(history, proper, own)
                 .after_entry(history, proper, entry)
         }
-        None => {
-            let story = story!(call, "entry-altered", "rule-append", index);
-            let log = &call.before.log;
-            match (1..=log.last_index()).find(|&at| log.get(at) == entry) {
-                Some(old) => story
-                    .because(cause!("cause-entry-moved", old))
-                    .with_rule(t!("rule-truncate")),
-                None => story,
-            }
-        }
+        None => altered(call, index),
     };
     story.flagging(Variable::Log).with_context()
+}
+
+/// Explains a new entry at `index` that equals none of the request's.
+fn altered(call: &Record, index: u64) -> Story {
+    let entry = call.after.log.get(index);
+    let story = story!(call, "entry-altered", "rule-append", index);
+
+    let log = &call.before.log;
+    match (1..=log.last_index()).find(|&old| log.get(old) == entry) {
+        Some(old) => story
+            .because(cause!("cause-entry-moved", old))
+            .with_rule(t!("rule-truncate")),
+        None => story,
+    }
 }
 
 /// Completes the story of a call that has removed the entry at `index`.
@@ -405,214 +411,4 @@ fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) 
         Some((_, found)) => story.because(cause!("cause-match-behind", follower, found)),
         None => story,
     }
-}
-
-/// A persistent variable, with descriptions of its value in memory and on the disk.
-struct Comparison {
-    flagged: Variable,
-    memory: String,
-    disk: String,
-}
-
-fn compare(variable: Persistent, state: &State) -> Comparison {
-    let saved = state.saved.as_deref();
-    match variable {
-        Persistent::Term => Comparison {
-            flagged: Variable::CurrentTerm,
-            memory: state.term.to_string(),
-            disk: saved.map_or(0, |saved| saved.term).to_string(),
-        },
-        Persistent::Vote => {
-            let describe = |vote| format!("`{}`", vote_value(vote));
-            Comparison {
-                flagged: Variable::VotedFor,
-                memory: describe(state.voted_for),
-                disk: describe(saved.and_then(|saved| saved.voted_for)),
-            }
-        }
-        Persistent::Log(index) => {
-            let describe = |term: Option<u64>| match term {
-                Some(term) => t!("phrase-entry-of-term", index, term),
-                None => t!("phrase-no-entry", index),
-            };
-            Comparison {
-                flagged: Variable::Log,
-                memory: describe(state.log.term_at(index)),
-                disk: describe(saved.and_then(|saved| saved.log.term_at(index))),
-            }
-        }
-    }
-}
-
-fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
-    let Comparison {
-        flagged,
-        memory,
-        disk,
-    } = compare(variable, &call.after);
-    let name = flagged.name();
-
-    let changes = |record: &Record| match variable {
-        Persistent::Term => record.before.term != record.after.term,
-        Persistent::Vote => {
-            record.before.voted_for != record.after.voted_for
-                || record.before.term != record.after.term
-        }
-        Persistent::Log(index) => record.before.log.get(index) != record.after.log.get(index),
-    };
-    let culprit = history
-        .up_to(call)
-        .find(|record| changes(record) || record.saves())
-        .unwrap_or(call);
-
-    let handler = culprit.handler();
-    let cause = if culprit.saves() {
-        cause!("cause-saved-too-early", handler, name)
-    } else {
-        cause!("cause-never-saved", handler, name)
-    };
-    let outcome = if changes(culprit) {
-        t!("outcome-unsaved", name)
-    } else {
-        t!("outcome-saves").to_owned()
-    };
-
-    // Selects the variant of the message: what the server did that relied on the unsaved value.
-    let action = match variable {
-        _ if call.reply.is_some() && call.message_term().is_some() => "reply",
-        Persistent::Log(_) => "commit",
-        Persistent::Term | Persistent::Vote => "request",
-    };
-
-    story!(call, "not-saved", "rule-save", name, memory, disk, action)
-        .because(cause)
-        .after_outcome(culprit, outcome)
-        .flagging(flagged)
-        .marking(Target::Handler)
-}
-
-fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
-    // Compare with the disk that the server started from, which `onStart` may have overwritten.
-    let mut state = State::clone(&call.after);
-    state.saved.clone_from(&call.before.saved);
-    let Comparison {
-        flagged,
-        memory,
-        disk,
-    } = compare(variable, &state);
-    let name = flagged.name();
-
-    let mut story = story!(call, "not-restored", "rule-restore", name, memory, disk);
-    if let Some(save) = history.up_to(call).skip(1).find(|record| record.saves()) {
-        story = story.after_outcome(save, t!("outcome-saves"));
-    }
-    story.flagging(flagged).with_context()
-}
-
-fn unconfirmed_read(history: &History<'_>, call: &Record, read: u64) -> Story {
-    let term = call.after.term;
-    let majority = history.majority();
-
-    let mut story = story!(call, "unconfirmed-read", "rule-read", read, majority);
-    if call.before.role == Role::Leader && term > call.before.term {
-        story = story.because(cause!("cause-read-higher-term", term));
-    }
-    story.after(history.read_arrival(call, read)).with_context()
-}
-
-fn early_read(history: &History<'_>, call: &Record, read: u64, index: u64) -> Story {
-    let term = call.after.term;
-    let arrival = history.read_arrival(call, read);
-    let election = history.election(call);
-
-    let mut story = story!(call, "early-read", "rule-read", read, index);
-    if let Some(accepted) = arrival.map(|record| record.before.term)
-        && accepted != term
-    {
-        story = story.because(cause!("cause-read-from-old-term", accepted, term));
-    }
-    story.after(arrival).after(election).with_context()
-}
-
-/// Completes the story of an answer to `read` that lacks the entry at `index`.
-fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story: Story) -> Story {
-    let since_arrival: Vec<_> = history
-        .since_start(call)
-        .into_iter()
-        .skip_while(|record| record.trigger != Trigger::ClientRead(read))
-        .collect();
-    let arrival = since_arrival.first().copied().unwrap_or(call);
-    let successor = history
-        .before(arrival)
-        .find(|record| record.is_elected() && record.after.term > call.after.term);
-    let election = since_arrival
-        .iter()
-        .copied()
-        .rfind(|record| record.is_elected());
-    let write = history
-        .calls
-        .iter()
-        .take(arrival.position)
-        .find(|record| record.applies(index));
-
-    let cause = stale_read_cause(history, call, arrival, &since_arrival, successor);
-    let mut story = story
-        .because(cause)
-        .after(successor)
-        .after([arrival])
-        .after(election);
-    if let Some(write) = write {
-        story = story.after_outcome(write, t!("outcome-applies", index));
-    }
-    story.with_context()
-}
-
-/// Finds out why the answer in `call` is stale. `successor` is the election of a later leader
-/// before the read's `arrival`, if there was one.
-fn stale_read_cause(
-    history: &History<'_>,
-    call: &Record,
-    arrival: &Record,
-    since_arrival: &[&Record],
-    successor: Option<&Record>,
-) -> Cause {
-    let server = call.server;
-    let term = call.after.term;
-    let accepted = arrival.before.term;
-    if call.before.role == Role::Leader && term > call.before.term {
-        return cause!("cause-read-higher-term", term);
-    }
-    if call.after.role != Role::Leader {
-        return cause!("cause-read-by-follower", server);
-    }
-    if accepted != term {
-        return cause!("cause-read-from-old-term", accepted, term);
-    }
-
-    let Some(leader) = successor.map(|election| election.server) else {
-        let is_new = call.after.log.term_at(call.after.commit_index) != Some(term);
-        return cause!("cause-read-not-applied", server, is_new);
-    };
-
-    // A reply confirms the leadership only if its request was sent after the read arrived.
-    let acks = || {
-        since_arrival
-            .iter()
-            .copied()
-            .filter(|record| record.receives_confirmation())
-    };
-    let has_old_ack = acks()
-        .filter_map(|ack| history.requester(ack))
-        .any(|request| request.position < arrival.position);
-    if has_old_ack {
-        return cause!("cause-read-old-replies", leader);
-    }
-
-    let followers = call.with_peers(acks());
-    if followers.len() > 1 {
-        let confirmed = servers(&followers);
-        let majority = history.majority();
-        return cause!("cause-read-minority", leader, confirmed, majority);
-    }
-    cause!("cause-read-unconfirmed", leader, server)
 }

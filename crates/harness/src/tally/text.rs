@@ -1,0 +1,96 @@
+//! Formats a [`Tally`] for the end of a report, such as `200 seeds, no failures; 2 checks off`.
+
+use raftworks_fuzz::Verdict;
+
+use super::{SeedQuota, Tally};
+use crate::layout::{shorten, wrap};
+
+impl Tally {
+    /// Returns the text that follows the verdict on the last line.
+    pub fn summary(&self, quota: SeedQuota) -> String {
+        if let Some(reason) = self.nothing_checked() {
+            return reason;
+        }
+
+        let mut parts = self.failure_parts();
+        if self.inconclusive > 0 {
+            parts.push(format!("{} inconclusive", self.inconclusive));
+        }
+        parts.extend(self.shortfall(quota));
+        if quota.missing > 0 {
+            parts.push(format!("{} missing", counted(quota.missing, "seed")));
+        }
+
+        // Only a pass could be taken to promise more than was checked.
+        if self.verdict(quota) == Verdict::Passed {
+            parts.extend(self.caveats.iter().cloned());
+            let checks_off = self.checks_off.names(self.seeds).len() as u64;
+            if checks_off > 0 {
+                parts.push(format!("{} off", counted(checks_off, "check")));
+            }
+        }
+
+        parts.join("; ") + self.no_harm_suffix()
+    }
+
+    fn failure_parts(&self) -> Vec<String> {
+        let seeds = counted(self.seeds, "seed");
+        let Some((first, others)) = self.failing_by_key.split_first() else {
+            return vec![format!("{seeds}, {}", self.no_failures_text())];
+        };
+
+        let mut parts = vec![format!("{} in {} of {seeds}", first.name, first.runs)];
+        let other_runs: u64 = others.iter().map(|other| other.runs).sum();
+        if other_runs > 0 {
+            parts.push(format!("other failures in {other_runs}"));
+        }
+        parts
+    }
+
+    /// Lists the failures by key, unless the last line already says everything.
+    pub fn failures_text(&self) -> String {
+        if self.failing_by_key.len() < 2 {
+            return String::new();
+        }
+
+        let mut text = "Failures:\n".to_owned();
+        for failing in &self.failing_by_key {
+            let key = shorten(&failing.key);
+            let runs = counted(failing.runs, "run");
+            let seed = failing.seed;
+            text += &wrap(&format!("  {key} in {runs}, first with seed {seed}"));
+        }
+        text
+    }
+
+    /// Returns the line that precedes `verdict`, if that is a pass without the library's own
+    /// replies.
+    pub fn replies_note(&self, verdict: Verdict) -> &'static str {
+        if verdict != Verdict::Passed || !self.unseen_replies {
+            return "";
+        }
+        "The library's own replies were not seen. If it answers clients, call `acknowledge`.\n"
+    }
+
+    pub(crate) fn no_failures_text(&self) -> &'static str {
+        if self.known_failures {
+            "only known failures"
+        } else {
+            "no failures"
+        }
+    }
+
+    pub(crate) fn no_harm_suffix(&self) -> &'static str {
+        if self.harmless == 0 || self.harmless < self.failing {
+            return "";
+        }
+        if self.known_harm {
+            return "; a rule was broken, but no harm was shown beyond the known failures";
+        }
+        "; a rule was broken, but no harm was shown"
+    }
+}
+
+pub(crate) fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
