@@ -35,6 +35,17 @@ const SLOW_DOCUMENTS: &[&str] = &[
 
 /// The documents with pictures that the CLI draws. A comment above each picture has its command.
 const ILLUSTRATED_DOCUMENTS: &[&str] = &[
+    "docs/chapters/committing-entries.md",
+    "docs/chapters/consensus.md",
+    "docs/chapters/earlier-terms.md",
+    "docs/chapters/election-restriction.md",
+    "docs/chapters/leader-election.md",
+    "docs/chapters/linearizable-reads.md",
+    "docs/chapters/log-compaction.md",
+    "docs/chapters/log-conflicts.md",
+    "docs/chapters/log-replication.md",
+    "docs/chapters/membership-changes.md",
+    "docs/chapters/network-partitions.md",
     "docs/embed-docs.md",
     "docs/failover.md",
     "docs/measure.md",
