@@ -429,7 +429,7 @@ const scheduler = {
   active: null,
   timer: undefined,
 
-  /** Chooses the session that may play, if possible `preferred`, and suspends the others. */
+  /** Lets at most one of the sessions in the viewport play, if possible `preferred`. */
   update(preferred) {
     // A player outside the viewport stops by itself.
     const inViewport = [...this.sessions].filter((session) => session.isInViewport);
@@ -758,7 +758,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     );
   }
 
-  /** Tracks whether the element is in or near the viewport, until the session ends. */
   #watchViewport(session) {
     const near = new IntersectionObserver(
       (entries) => {
@@ -774,7 +773,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);
   }
 
-  /** Waits until the session is wanted, downloads its files, and adds its frame. */
   async #load(session, settings) {
     await session.wanted.promise;
     session.isLoading = true;
@@ -803,7 +801,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (hadFocus) session.frame.focus();
   }
 
-  /** Returns the query string that passes the settings to the frame. */
   #frameQuery({ query, recording }) {
     const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
     // A recording opens at its violation, even after a click.
@@ -837,7 +834,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     addEventListener("message", onMessage, { signal });
   }
 
-  /** Passes the result of a module's download to the frame's `port`. */
   async #sendModule(session, download, port) {
     const bytes = await download;
     if (bytes !== STALLED) {
@@ -850,7 +846,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     }
   }
 
-  /** Updates the player's theme whenever the page may have changed its own, until `signal` aborts. */
   #followPageTheme(signal) {
     const onThemeChange = () => {
       this.#updateTheme();
@@ -882,7 +877,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (PLAYER_EVENTS.includes(data.event)) this.#relayEvent(session, data);
   }
 
-  /** Reacts to an event of the player, and then fires it on the element. */
   #relayEvent(session, { event, detail }) {
     if (event === "ready") {
       // The poster is about to disappear, and the focus would go with it.
@@ -902,7 +896,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.dispatchEvent(new CustomEvent(event, { detail }));
   }
 
-  /** Ends the session, and shows `message`. A failed download is retried with backoff. */
+  /** Ends the session, and shows `message`. A failed download is retried a few times. */
   #fail(session, message, { isDownload = false } = {}) {
     if (session.signal.aborted) return;
     session.close(new Error(message));

@@ -61,7 +61,7 @@ async function download(name, { options, onRetry }) {
   }
 }
 
-// Waits until the module's script can be downloaded. Returns whether that took a retry.
+// Returns whether the module's script was unreachable at first, and has now been downloaded.
 async function waitForScript() {
   let wasUnreachable = false;
   try {

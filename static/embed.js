@@ -260,7 +260,6 @@
     }
   }
 
-  /** Answers the element's `hello`, and starts to report once the player is ready. */
   function connect() {
     isConnected = true;
     post(failure ?? {});
@@ -287,7 +286,6 @@
     if (isNewTheme && window.raftworks && !raftworks.state().playing) raftworks.pause();
   }
 
-  /** Runs a call of the element, and posts its result or error. */
   function answer({ call, name, argument }) {
     try {
       const value = CALLS.get(name)(argument);

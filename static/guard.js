@@ -64,7 +64,6 @@
   const button = (id, textContent, onclick) =>
     element("button", { className: "button", id, type: "button", textContent, onclick });
 
-  // Returns a link that downloads the unsaved file.
   const unsavedFileLink = () => {
     const [download, textContent, ...lines] = unsaved.split("\n");
     const href = URL.createObjectURL(new Blob([lines.join("\n")]));

@@ -78,7 +78,7 @@ class Index {
 
   constructor(kinds) {
     for (const [kind, entries] of Object.entries(kinds)) {
-      // A page's length is compared with that of the other pages of its kind.
+      // A page's length is compared with the average of its kind.
       const pages = entries.map((entry) => indexPage(kind, entry));
       const average = sum(pages, (page) => page.length) / pages.length;
       this.#pages.push(

@@ -1,5 +1,5 @@
 // The text of style.css. Both the build and the browser tests include this expression.
-// Order matters: within a layer, a later rule overrides an earlier one.
+// Order matters: within a layer, the later of two equally specific rules wins.
 concat!(
     include_str!("base.css"),
     include_str!("layout.css"),

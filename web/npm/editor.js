@@ -45,7 +45,7 @@ const countTodos = (text) => text.split("// TODO").length - 1;
 let parked;
 
 // Creates an editor in `container`, which takes the focus when the user presses Escape.
-// `texts` is described by `Texts` in editor.rs.
+// `texts` is described by `Texts` in editor_texts.rs.
 // `onEdit(text)` is called synchronously for each of the user's edits.
 export function createEditor(container, texts, onEdit, onRun) {
   return new Editor(container, texts, onEdit, onRun);
@@ -126,7 +126,6 @@ class Editor {
     if (isEdit) this.#onEdit(this.#view.state.doc.toString());
   }
 
-  // Keeps the shown file in `parked`, if it is the user's own.
   #park() {
     if (this.#shown.readOnly === false) parked = { state: this.#view.state, scroll: this.#scroll };
   }
@@ -179,7 +178,6 @@ class Editor {
     }
   }
 
-  // Performs the pending scroll, unless the editor is hidden.
   #reveal() {
     if (!this.#container.clientHeight) return;
     const reveal = this.#pendingReveal;

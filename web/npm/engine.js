@@ -47,7 +47,7 @@ export async function start(
     return interrupts > maxInterrupts ? INTERRUPTED : reply;
   }
 
-  // Returns the string in `result`. Its length is checked before it is copied out of QuickJS.
+  // The string's length is checked before it is copied out of QuickJS.
   function read(result) {
     if (!result.isString) {
       vm.getException().dispose();

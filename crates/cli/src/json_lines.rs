@@ -59,8 +59,6 @@ impl LineReader {
         Ok(None)
     }
 
-    /// Reads the next line into `last_line`, or returns false at the end of the file. Fails if the
-    /// line exceeds the length limit.
     fn advance(&mut self) -> Result<bool, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);

@@ -7,8 +7,9 @@ use raftworks_fuzz::Verdict;
 use raftworks_harness::SeedQuota;
 
 use crate::diagnostic::with_help;
-use crate::fuzz::result_file::{self, FuzzTotals};
+use crate::fuzz::result_file;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
+use crate::fuzz::totals::FuzzTotals;
 use crate::output::{self, print, print_json, success_if};
 
 #[derive(Args)]

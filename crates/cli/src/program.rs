@@ -108,8 +108,7 @@ impl ProgramArguments {
         Ok(Some(harness))
     }
 
-    /// Returns whether a broken rule ends the search. A lab implements the paper, so every rule
-    /// that it breaks is a bug.
+    /// A lab implements the paper, so every rule that it breaks is a bug.
     fn fails_fast(&self) -> bool {
         self.fail_fast || self.is_lab
     }

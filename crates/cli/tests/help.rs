@@ -111,7 +111,6 @@ mod python {
     mod slow {
         use super::super::*;
 
-        /// Returns whether an argument of `command` is a built-in scenario or one `.raft` file.
         fn names_a_scenario(command: &str, built_in: &[String]) -> bool {
             words(command).into_iter().any(|word| {
                 let is_file = word

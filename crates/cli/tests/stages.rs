@@ -279,7 +279,6 @@ fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
     }
 }
 
-/// Checks that a JUnit `testsuite` and the JSON report of its stage agree.
 fn assert_junit_matches_json(suite: roxmltree::Node<'_, '_>, stage: &Value) {
     let count = |tag| {
         suite

@@ -173,7 +173,6 @@ fn instructions(library: &str, workload: &Workload) -> Option<f64> {
     Some(doubled.saturating_sub(base) as f64 / (iterations * workload.operations) as f64)
 }
 
-/// Runs this program under Callgrind, and returns its total number of instructions.
 fn run_callgrind(library: &str, workload: &Workload, iterations: u64) -> Option<u64> {
     let program = std::env::current_exe().ok()?;
     let output = Command::new("valgrind")
@@ -212,7 +211,6 @@ pub fn check_budgets() -> bool {
     are_met
 }
 
-/// Prints one cost next to its budget. Returns whether the budget is met.
 fn check_budget(description: &str, measured: f64, budget: f64) -> bool {
     let is_met = measured <= budget * BUDGET_TOLERANCE;
     let verdict = if is_met { "" } else { "  over budget" };

@@ -83,7 +83,6 @@ pub(crate) fn check_readme(dist: &Path) -> TestResult {
     Ok(())
 }
 
-/// Returns the lines of `text` that `other` lacks, joined into one.
 fn lines_only_in(text: &str, other: &str) -> String {
     text.lines()
         .filter(|line| !other.lines().any(|other_line| other_line == *line))

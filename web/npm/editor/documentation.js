@@ -15,7 +15,7 @@ import { isLocal, textOf } from "./syntax.js";
 // The time that the cursor is given to arrive at a tapped name.
 const TAP_DELAY_MS = 50;
 
-// The documented names. `Item` in editor.rs describes them.
+// The documented names. `Item` in editor_texts.rs describes them.
 export const apiItems = Facet.define({ combine: (values) => values[0] ?? [] });
 
 export const isMember = (item) => item.kind === "field" || item.kind === "method";
@@ -59,7 +59,6 @@ function memberItem(state, node, name) {
   return item && (item.kind === "variable" || isOwnedBy(item, owner)) ? item : null;
 }
 
-// Returns the item for any other `name`.
 function namedItem(state, node, name) {
   const item = findItem(state, name);
   return item && describes(state, item, node) ? item : null;

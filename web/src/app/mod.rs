@@ -8,6 +8,7 @@
 //! - `url_sync`: keeps the URL in sync with the UI.
 //! - `embedded`: the embedded player.
 //! - `js_api`: `window.raftworks`.
+//! - `worker`: the entry point for Web Workers.
 //! - `playground`: the layout of the full playground.
 //! - `execute_command`: executes the commands.
 
@@ -17,6 +18,7 @@ pub mod js_api;
 mod playground;
 mod shortcuts;
 pub(crate) mod url_sync;
+pub mod worker;
 
 use std::rc::Rc;
 

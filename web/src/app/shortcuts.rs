@@ -173,7 +173,6 @@ fn escape(ui: &UiContext) {
     ui.run.emit(UiCommand::Ui(UiChange::Back));
 }
 
-/// Selects the server whose ID is `key`. Returns `false` if there is none.
 fn select_server(ui: &UiContext, key: &str) -> bool {
     let Ok(number @ 1..) = key.parse::<u64>() else {
         return false;

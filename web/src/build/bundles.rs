@@ -10,7 +10,8 @@ use crate::platform::{self, import_url};
 /// The reason why the editor or the engine cannot be loaded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) enum Unavailable {
-    /// The playground was built without `web/npm/`. It needs npm and `cargo xtask serve` or `build`.
+    /// The playground was built without `web/npm/`. It needs npm and `cargo xtask serve` or
+    /// `build`.
     NotBundled,
     /// The download failed. Another attempt may succeed.
     Disconnected,

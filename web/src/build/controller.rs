@@ -45,7 +45,6 @@ pub(super) fn state() -> State {
     access(|state| state.clone())
 }
 
-/// Changes the state, and renders the tab again.
 pub(super) fn change<R>(act: impl FnOnce(&mut State) -> R) -> R {
     let result = access(act);
     ON_CHANGE.with_borrow(Clone::clone).emit(());
@@ -192,7 +191,6 @@ pub(super) enum RunId {
     Test(u64),
 }
 
-/// Returns the run that the player should show for `state`.
 pub(super) fn run_id(state: &State) -> RunId {
     match state.result() {
         Some(result) if result.outcome.run().is_some() => RunId::Test(result.id),

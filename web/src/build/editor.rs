@@ -2,13 +2,13 @@
 //! downloaded on first use.
 //!
 //! The editor writes each edit to the [`SavedFile`] before the browser handles the next event, and
-//! reads the file back whenever it renders. No property carries the user's text, so none can be stale.
+//! reads the file back whenever it renders. No property carries the user's text, so none can be
+//! stale.
 
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use raftworks_stages::reference::{ApiItem, ApiKind, api_items};
 use raftworks_stages::t;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -16,6 +16,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::bundles::{self, Unavailable};
+use super::editor_texts::Texts;
 use super::file::{self, SavedFile, link_button, use_saved_file};
 use crate::platform::Timeout;
 
@@ -36,10 +37,18 @@ pub(super) struct Mark {
 /// A request to move the cursor to a function, or to scroll to the mark.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Jump {
-    /// The function's name, or `None` for the mark.
-    pub(super) function: Option<&'static str>,
+    pub(super) target: JumpTarget,
     /// Distinguishes this request from an earlier one with the same target.
     pub(super) serial: u32,
+}
+
+/// The destination of a [`Jump`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum JumpTarget {
+    /// The function with this name.
+    Function(&'static str),
+    /// The current [`Mark`].
+    Mark,
 }
 
 /// Properties of [`CodeEditor`].
@@ -47,7 +56,8 @@ pub(super) struct Jump {
 pub(super) struct CodeEditorProps {
     /// Code to show in place of the user's file, such as a solution.
     pub(super) read_only: Option<Rc<str>>,
-    /// The source that `mark` and `syntax_error` refer to. The editor maps them through later edits.
+    /// The source that `mark` and `syntax_error` refer to. The editor maps them through later
+    /// edits.
     pub(super) tested: Option<Rc<str>>,
     /// The lines to mark and to scroll into view.
     pub(super) mark: Option<Mark>,
@@ -67,11 +77,12 @@ pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
     let container = use_node_ref();
     use_editor(&container, bundle.clone().and_then(Result::ok), props);
 
+    let is_loaded = matches!(bundle, Some(Ok(_)));
     html! {
         <div class="code-editor">
             <div ref={container} class="code-text" data-part="editor" role="group" tabindex="-1"
-                aria-label={t!("code-name")} hidden={!matches!(bundle, Some(Ok(_)))} />
-            <div class="code-status" role="status" hidden={matches!(bundle, Some(Ok(_)))}>
+                aria-label={t!("code-name")} hidden={!is_loaded} />
+            <div class="code-status" role="status" hidden={is_loaded}>
                 if let Some(Err(reason)) = bundle {
                     { unavailable(reason, props.read_only.clone()) }
                 } else {
@@ -148,8 +159,9 @@ fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
         };
 
         let delay_ms = if failures == 0 { 0 } else { RETRY_DELAY_MS };
-        let start = || Timeout::new(delay_ms, || wasm_bindgen_futures::spawn_local(attempt));
-        let timeout = BUNDLE.with_borrow(Option::is_none).then(start);
+        let is_missing = BUNDLE.with_borrow(Option::is_none);
+        let timeout = is_missing
+            .then(|| Timeout::new(delay_ms, || wasm_bindgen_futures::spawn_local(attempt)));
         move || drop(timeout)
     });
 
@@ -223,7 +235,7 @@ struct Shown {
     mark: Option<ShownMark>,
     /// The line and column.
     error: Option<(u32, u32)>,
-    /// The function and the serial number.
+    /// The function, or `None` for the mark, and the serial number.
     jump: Option<(Option<&'static str>, u32)>,
 }
 
@@ -249,7 +261,10 @@ impl Shown {
                 is_failure: mark.is_failure,
             }),
             error: props.syntax_error,
-            jump: props.jump.as_ref().map(|jump| (jump.function, jump.serial)),
+            jump: props.jump.as_ref().map(|jump| match jump.target {
+                JumpTarget::Function(name) => (Some(name), jump.serial),
+                JumpTarget::Mark => (None, jump.serial),
+            }),
         }
     }
 
@@ -259,82 +274,4 @@ impl Shown {
         self.text.get_or_insert_with(current);
         self
     }
-}
-
-/// The API's documentation and the labels that the editor shows.
-#[derive(Serialize)]
-struct Texts {
-    items: Vec<Item>,
-    phrases: Vec<(&'static str, &'static str)>,
-}
-
-/// An [`ApiItem`] as the editor reads it.
-#[derive(Serialize)]
-struct Item {
-    name: &'static str,
-    signature: &'static str,
-    documentation: &'static str,
-    kind: &'static str,
-    /// The usual names of the objects that have this field or method.
-    owners: Vec<&'static str>,
-}
-
-impl Texts {
-    fn new() -> Texts {
-        Texts {
-            items: api_items().into_iter().map(Item::new).collect(),
-            phrases: phrases(),
-        }
-    }
-}
-
-impl Item {
-    fn new(item: ApiItem) -> Item {
-        let (kind, owners) = match item.kind {
-            ApiKind::Handler => ("handler", Vec::new()),
-            ApiKind::Parameter => ("parameter", Vec::new()),
-            ApiKind::Variable => ("variable", Vec::new()),
-            ApiKind::Function => ("function", Vec::new()),
-            ApiKind::Constant => ("constant", Vec::new()),
-            ApiKind::Field(owners) => ("field", owners.to_vec()),
-            ApiKind::Method(owner) => ("method", vec![owner]),
-        };
-        Item {
-            name: item.name,
-            signature: item.signature,
-            documentation: item.documentation,
-            kind,
-            owners,
-        }
-    }
-}
-
-/// Returns the text for each key that `editor.js` or CodeMirror looks up.
-fn phrases() -> Vec<(&'static str, &'static str)> {
-    vec![
-        ("name", t!("code-name")),
-        ("keys", t!("code-keys")),
-        ("no function", t!("code-no-function")),
-        ("no documentation", t!("code-no-documentation")),
-        ("cannot open", t!("code-cannot-open")),
-        ("Completions", t!("code-completions")),
-        ("Control character", t!("code-control-character")),
-        ("Selection deleted", t!("code-selection-deleted")),
-        ("Go to line", t!("code-go-to-line")),
-        ("go", t!("code-go-to-line.go")),
-        ("close", raftworks_view::t!("page-close")),
-        ("Find", t!("code-find")),
-        ("next", t!("code-find.next")),
-        ("previous", t!("code-find.previous")),
-        ("match case", t!("code-find.case")),
-        ("regexp", t!("code-find.pattern")),
-        ("by word", t!("code-find.word")),
-        ("current match", t!("code-find.current")),
-        ("on line", t!("code-find.line")),
-        ("Replace", t!("code-replace")),
-        ("replace", t!("code-replace.one")),
-        ("replace all", t!("code-replace.all")),
-        ("replaced match on line $", t!("code-replace.done-one")),
-        ("replaced $ matches", t!("code-replace.done-all")),
-    ]
 }

@@ -238,7 +238,6 @@ fn open() -> Store<LocalStorage> {
     Store::open(LocalStorage, js_sys::Date::now)
 }
 
-/// Changes the store, and then notifies the components that show the file.
 fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
     STORE.with_borrow_mut(act);
 

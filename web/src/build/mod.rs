@@ -18,6 +18,7 @@ mod call_panel;
 mod commands;
 mod controller;
 mod editor;
+mod editor_texts;
 mod file;
 mod play;
 mod runner;
@@ -80,7 +81,8 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
 }
 
 /// Keeps the player on the run of the result, and the URL on the shared code. Like a
-/// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a [`LabState`].
+/// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a
+/// [`LabState`].
 #[hook]
 fn use_run_and_url(ui: &UiContext, state: &State) {
     let query = use_memo(state.shared().cloned(), |shared| url_query(shared.as_ref()));

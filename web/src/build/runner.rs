@@ -94,9 +94,9 @@ struct State {
 enum Work {
     /// The worker is loading the code, ahead of its first job.
     Load,
-    /// The worker is performing this job.
     Test(Job),
-    /// The slot has no worker, because that could not be loaded. The timer sends `job` to a new one.
+    /// The slot has no worker, because that could not be loaded. The timer sends `job` to a new
+    /// one.
     Retry { job: Job, _timer: Timeout },
     /// [`Work::Load`] has failed. The run continues with the other slots.
     Retired,
@@ -105,9 +105,10 @@ enum Work {
 impl Runner {
     /// Changes the state of a run that is not over, and then emits the event that `change` returns.
     fn update(&self, change: impl FnOnce(&mut State) -> TestEvent) {
-        let change = |state: &mut State| (change(state), state.session.scenarios());
-        let Some((event, scenarios)) = self.state.borrow_mut().as_mut().map(change) else {
-            return;
+        // The borrow must end before `stop`, and before a listener can drop the run.
+        let (event, scenarios) = match self.state.borrow_mut().as_mut() {
+            Some(state) => (change(state), state.session.scenarios()),
+            None => return,
         };
 
         if event.is_last() {
@@ -125,19 +126,20 @@ impl Runner {
         }
     }
 
-    /// Returns the report if there is one. Otherwise hands out work, and returns the progress.
     fn advance(self: &Rc<Self>, state: &mut State) -> TestEvent {
         if let Some(report) = state.session.report() {
             return TestEvent::Report(report.clone());
         }
 
         let progress = state.session.progress();
+        // Many runs end with their first trial, and need only one worker.
+        let needs_all_workers = matches!(progress, Progress::Testing { done: 1.., .. });
+
         for index in state.pool.idle_slots() {
-            // Each worker but the first loads the code before it gets a job, so that one that
-            // starts slowly, or not at all, does not hold up the run.
+            // An idle slot other than the first loads the code before it gets a job, so that a
+            // worker that starts slowly, or not at all, does not hold up the run.
             if index > 0 && !state.loaded.contains(&index) {
-                // Many runs end with their first trial, and need only one worker.
-                if matches!(progress, Progress::Testing { done: 1.., .. }) {
+                if needs_all_workers {
                     self.send_code(state, index);
                 }
                 continue;

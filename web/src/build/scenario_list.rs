@@ -29,7 +29,6 @@ fn scenarios(stage: Stage) -> impl Iterator<Item = &'static StageScenario> {
         .filter(move |scenario| scenario.first_stage <= stage)
 }
 
-/// Returns whether `stage` adds the scenario. In the first stage, none counts as new.
 fn is_new_in(stage: Stage, scenario: &StageScenario) -> bool {
     scenario.first_stage == stage && stage != Stage::Election
 }
@@ -65,7 +64,6 @@ fn summary(stage: Stage, results: &[ScenarioResult], tests: Tests) -> String {
 fn item(scenario: &StageScenario, stage: Stage, results: &[ScenarioResult]) -> Html {
     let result = results.iter().find(|result| result.key == scenario.key);
     let (status, label) = match result.map(|result| result.verdict) {
-        // There has been no test yet.
         None => ("untested", ""),
         // The test is still running, or has stopped without a verdict on this scenario.
         Some(None) => ("not-run", t!("tab-scenario.not-run")),

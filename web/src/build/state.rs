@@ -13,9 +13,6 @@ use super::runner::TestEvent;
 use super::share::SharedCode;
 use super::tested_run::TestedRun;
 
-/// The number of hints for a failure: a question, then the rule.
-pub(super) const HINTS: usize = 2;
-
 /// Everything that the tab shows, apart from the user's file.
 #[derive(Clone)]
 pub(super) struct State {
@@ -82,12 +79,17 @@ pub(super) struct TestResult {
     pub(super) outcome: Rc<Outcome>,
     /// The results of the scenarios, up to the first failure.
     pub(super) scenarios: Rc<[ScenarioResult]>,
-    /// The number of the hint on display, or 0.
-    pub(super) hint: usize,
+    pub(super) hint: Option<Hint>,
     /// Whether all steps are listed.
     pub(super) is_unfolded: bool,
     /// Whether the user has switched the brief from this result back to the task.
     shows_task: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Hint {
+    Question,
+    Rule,
 }
 
 /// The way in which a test ended.
@@ -262,7 +264,7 @@ impl State {
             code,
             scenarios,
             outcome: Rc::new(outcome),
-            hint: 0,
+            hint: None,
             is_unfolded: false,
             shows_task: false,
         };
@@ -279,7 +281,11 @@ impl State {
     /// Shows the next hint, or none after the last.
     pub(super) fn next_hint(&mut self) {
         if let Some(result) = self.result_slot() {
-            result.hint = (result.hint + 1) % (HINTS + 1);
+            result.hint = match result.hint {
+                None => Some(Hint::Question),
+                Some(Hint::Question) => Some(Hint::Rule),
+                Some(Hint::Rule) => None,
+            };
         }
     }
 
@@ -294,6 +300,19 @@ impl State {
         match &mut self.read_only {
             Some((_, result)) => result,
             None => &mut self.own_result,
+        }
+    }
+}
+
+impl Hint {
+    /// The number of hints for a failure.
+    pub(super) const COUNT: usize = 2;
+
+    /// Returns the hint's position in the order of display, starting at 1.
+    pub(super) fn number(self) -> usize {
+        match self {
+            Hint::Question => 1,
+            Hint::Rule => 2,
         }
     }
 }
@@ -318,18 +337,18 @@ impl Outcome {
             run.map_err(|error| ProgramError::Failed(error.to_string()))
         };
         // The transcript moves into the run, which leaves an empty one in `totals`.
-        let example = |totals: &mut Totals| {
+        let take_example = |totals: &mut Totals| {
             let (trial, transcript) = &mut totals.example;
             replay(trial.clone(), std::mem::take(transcript))
         };
 
         Ok(match report {
             Report::Passed(mut totals) => {
-                let run = example(&mut totals)?;
+                let run = take_example(&mut totals)?;
                 Outcome::Passed(totals, run)
             }
             Report::Inconclusive(mut totals) => {
-                let run = example(&mut totals)?;
+                let run = take_example(&mut totals)?;
                 Outcome::Inconclusive(totals, run)
             }
             Report::Failed(failure) => Outcome::Failed(replay(failure.trial, failure.transcript)?),
@@ -480,13 +499,13 @@ mod tests {
             state.next_hint();
             state.result().unwrap().hint
         });
-        // The question, the rule, no hint, and the question again.
-        assert_eq!(hints, [1, 2, 0, 1]);
+        let question = Some(Hint::Question);
+        assert_eq!(hints, [question, Some(Hint::Rule), None, question]);
 
         state.toggle_task();
         assert!(matches!(state.brief(), Brief::Task));
         let id = state.start_test(code());
-        assert_eq!(state.on_event(id, failure()).unwrap().hint, 0);
+        assert_eq!(state.on_event(id, failure()).unwrap().hint, None);
         assert_eq!(shown_result(&state), Some(id));
     }
 

@@ -119,7 +119,8 @@ impl TestedRun {
         })
     }
 
-    /// Returns the lines to mark for `call`: the line at fault if that is known, or else the handler.
+    /// Returns the lines to mark for `call`: the line at fault if that is known, or else the
+    /// handler.
     pub(super) fn mark(&self, call: &ShownCall) -> Option<Mark> {
         let failing = self.explanation().filter(|_| call.is_failure);
         let line = failing.and_then(|explanation| explanation.mark.as_ref()?.line);

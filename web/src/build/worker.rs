@@ -6,7 +6,8 @@
 //! when they stop.
 //!
 //! The only other message is the compiled engine, which the first worker sends to the page and the
-//! page to every later worker. WebKit would otherwise spend seconds on optimizing each worker's copy.
+//! page to every later worker. WebKit would otherwise spend seconds on optimizing each worker's
+//! copy.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -69,7 +70,8 @@ pub(super) enum WorkerError {
 }
 
 thread_local! {
-    /// The compiled `quickjs.wasm`, once a worker has compiled it. The page and each worker keep it.
+    /// The compiled `quickjs.wasm`, once a worker has compiled it. The page and each worker keep
+    /// it.
     static ENGINE: RefCell<Option<JsValue>> = const { RefCell::new(None) };
 }
 

@@ -1,5 +1,5 @@
-//! The bar that temporarily takes the place of other controls: for choosing the sides of a partition
-//! or, where no panel shows the selection, for its commands.
+//! The bar that temporarily takes the place of other controls: for choosing the sides of a
+//! partition or, where no panel shows the selection, for its commands.
 
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, InFlightPolicy, Selector, ServerId};

@@ -1,4 +1,5 @@
-//! Explore's one menu, behind the title of its cluster: other clusters, scenarios and the challenges.
+//! Explore's one menu, behind the title of its cluster: other clusters, scenarios and the
+//! challenges.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::sandbox::CLUSTER_SIZES;

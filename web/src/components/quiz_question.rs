@@ -122,7 +122,6 @@ fn choice(
     let (class, mark) = match answer {
         Some(_) if is_correct => ("choice right", '✓'),
         Some(_) if is_chosen => ("choice wrong", '✗'),
-        // The other choices keep their letter: A, B, C and so on.
         _ => ("choice", char::from(b'A' + index as u8)),
     };
 

@@ -40,7 +40,6 @@ struct StepView {
     is_paused_at_question: bool,
 }
 
-/// Returns the state of the buttons, or `None` if the run has no narration.
 fn step_view(player: &Player, run: &Run, playhead: Playhead) -> Option<StepView> {
     let world = run.world();
     let position = player.read(Playback::step_position);

@@ -89,7 +89,6 @@ impl SvgPatcher {
         }
     }
 
-    /// Returns the control that contains `element`, or `None` if its part is not interactive.
     pub(super) fn control(&self, element: &Element) -> Option<Control> {
         self.mounted
             .iter()

@@ -19,7 +19,8 @@ use crate::player::{Playback, Player, Position, UpdateRate};
 
 /// Unscaled height of the timeline, in CSS pixels.
 const HEIGHT_PX: f64 = 44.0;
-/// The part of the drawing that lies above the bar. Its labels overflow, so that the bands are centered.
+/// The part of the drawing that lies above the bar. Its labels overflow, so that the bands are
+/// centered.
 const OVERFLOW_PX: f64 = 10.0;
 /// Time budget for simulating during one movement of the pointer.
 const SCRUB_BUDGET_MS: f64 = 10.0;
@@ -242,7 +243,7 @@ fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
             _ => return,
         };
 
-        // These keys are global shortcuts too, which must not also fire.
+        // A global shortcut on the same key must not also fire.
         event.prevent_default();
         event.stop_propagation();
 

@@ -4,7 +4,6 @@
 //! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
 //! error list and the action buttons. Parsing and formatting are left to the simulator.
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_scenario::replay::export::as_scenario;
@@ -17,6 +16,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::draft::Draft;
 use crate::components::{button, button_if};
 use crate::platform;
 use crate::player::Player;
@@ -25,53 +25,6 @@ use crate::player::Player;
 const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
-
-const ORIGINAL_KEY: &str = "raftworks-draft-of";
-const EDITED_KEY: &str = "raftworks-draft";
-
-/// Edits that have not been run yet.
-///
-/// The draft is persisted in local storage, so that it survives closing the dialog or the page.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Draft(Rc<RefCell<Option<Edits>>>);
-
-#[derive(PartialEq)]
-struct Edits {
-    original: String,
-    edited: String,
-}
-
-impl Default for Draft {
-    fn default() -> Draft {
-        let edits = platform::load(ORIGINAL_KEY)
-            .zip(platform::load(EDITED_KEY))
-            .map(|(original, edited)| Edits { original, edited });
-        Draft(Rc::new(RefCell::new(edits)))
-    }
-}
-
-impl Draft {
-    /// Returns the edited text, if the draft was made from `scenario`.
-    fn edits_for(&self, scenario: &str) -> Option<String> {
-        self.0
-            .borrow()
-            .as_ref()
-            .filter(|edits| edits.original == scenario)
-            .map(|edits| edits.edited.clone())
-    }
-
-    fn save(&self, original: String, edited: String) {
-        platform::store(ORIGINAL_KEY, &original);
-        platform::store(EDITED_KEY, &edited);
-        *self.0.borrow_mut() = Some(Edits { original, edited });
-    }
-
-    fn clear(&self) {
-        platform::remove(ORIGINAL_KEY);
-        platform::remove(EDITED_KEY);
-        self.0.take();
-    }
-}
 
 /// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
@@ -137,6 +90,7 @@ impl EditorState {
     }
 
     fn replace_all(&self, text: &str) {
+        // The browser clamps the range to the length of the text.
         self.replace(0, u32::MAX, text);
     }
 
@@ -189,17 +143,17 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                     { text_area(&state, props, &run) }
                 </div>
             </div>
-            { render_completions(&state) }
+            { completion_list(&state) }
             <p id="editor-said" class="hidden" role="status" data-part="editor-said">
                 { announcement }
             </p>
-            { errors(&state, &view) }
+            { error_list(&state, &view) }
             <div class="error-place" role="alert">
                 if let Some(message) = &*state.error_message {
                     <p class="notice" data-part="scenario-error">{ message }</p>
                 }
             </div>
-            { actions(&state, &view, run) }
+            { action_buttons(&state, &view, run) }
             { export_button(&state, props) }
         </div>
     }
@@ -222,7 +176,6 @@ fn use_initial_text(state: &EditorState, props: &EditorProps) {
     });
 }
 
-/// Returns a callback that plays the text and closes the dialog, or else selects the error.
 fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
     let state = state.clone();
     let player = props.player.clone();
@@ -326,7 +279,7 @@ fn on_key(state: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
     })
 }
 
-fn render_completions(state: &EditorState) -> Html {
+fn completion_list(state: &EditorState) -> Html {
     let Contents { text, cursor } = &*state.contents;
     let offered = completions(text, *cursor);
     html! {
@@ -349,7 +302,7 @@ fn render_completions(state: &EditorState) -> Html {
 }
 
 /// Renders the error list. Clicking an error selects its span in the text.
-fn errors(state: &EditorState, view: &EditorView) -> Html {
+fn error_list(state: &EditorState, view: &EditorView) -> Html {
     let count = view.errors.len();
     html! {
         <ul class="editor-errors" data-part="editor-errors">
@@ -375,7 +328,7 @@ fn errors(state: &EditorState, view: &EditorView) -> Html {
     }
 }
 
-fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
+fn action_buttons(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let reformat = {
         let state = state.clone();
         Callback::from(move |()| match format(&state.text()) {

@@ -97,7 +97,6 @@ fn available_commands(ui: &UiContext) -> Vec<CommandItem> {
     all
 }
 
-/// Returns the matching commands, with the answers inserted where they rank for `query`.
 fn merge_rows(matches: Vec<CommandItem>, answers: &[Answer], query: &str) -> Vec<Row> {
     let position = answer_position(&matches, query);
     let mut rows: Vec<Row> = matches.into_iter().map(Row::Command).collect();

@@ -1,4 +1,5 @@
-//! Renders a lab that consists of a [`Form`] and its answer: fault tolerance, failover or performance.
+//! Renders a lab that consists of a [`Form`] and its answer: fault tolerance, failover or
+//! performance.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! The layout that all labs share: the question and its inputs on one side, the answer on the other.
+//! The layout that all labs share: the question and its inputs on one side, the answer on the
+//! other.
 
 use raftworks_labs::form::Table;
 use raftworks_scenario::Scenario;

@@ -18,7 +18,8 @@ pub(super) struct TrialWorker(WebWorker);
 
 impl TrialWorker {
     /// Starts a worker, unless the browser has none. `on_response` receives the results of each
-    /// batch, or `None` if the worker crashed, could not load its code, or could not decode the batch.
+    /// batch, or `None` if the worker crashed, could not load its code, or could not decode the
+    /// batch.
     pub(super) fn start(on_response: Callback<Option<Vec<Trial>>>) -> Option<TrialWorker> {
         WebWorker::start(move |message| on_response.emit(from_value(message).ok())).map(TrialWorker)
     }

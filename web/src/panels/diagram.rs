@@ -285,7 +285,8 @@ impl Diagram {
         }
     }
 
-    /// Zooms on Ctrl+wheel and pans on horizontal scrolling. Vertical scrolling is left to the page.
+    /// Zooms on Ctrl+wheel and pans on horizontal scrolling. Vertical scrolling is left to the
+    /// page.
     fn on_wheel(&self, event: &WheelEvent) {
         if event.ctrl_key() {
             event.prevent_default();

@@ -35,7 +35,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
     });
     let limit = use_state(|| PAGE_LINES);
 
-    // Scroll to the line of each new action. In a reversed column, the end is at offset 0.
+    // In a reversed column, the newest line is at offset 0.
     let list = use_node_ref();
     use_effect_with((list.clone(), revision.actions), |(list, _)| {
         if let Some(list) = list.cast::<web_sys::Element>() {

@@ -132,7 +132,8 @@ fn links(world: &ScenarioWorld, selection: Selection) -> Vec<(ServerId, Selectio
         .collect()
 }
 
-/// Renders buttons that select a server's links, which are hard to hit with a finger in the picture.
+/// Renders buttons that select a server's links, which are hard to hit with a finger in the
+/// picture.
 fn link_row(ui: &UiContext, links: &[(ServerId, Selection)]) -> Html {
     html! {
         if !links.is_empty() {

@@ -1,6 +1,6 @@
 //! The playground's panels, such as the list of events, and the sequence diagram, which can replace
-//! the cluster view. They are loaded on demand. The data that a panel shows comes from the module of
-//! the same name in `crates/view/src/panels/`.
+//! the cluster view. They are loaded on demand. Many have a view model in the module of the same
+//! name in `crates/view/src/panels/`.
 //!
 //! To add a panel, create its module and add a match arm to [`panel`].
 

@@ -19,7 +19,8 @@ pub fn set_recovery_link(link: &str) {
 }
 
 /// Gives the crash guard a file to offer for download after a panic. `file` is a label for it and
-/// its contents, or `None` to withdraw the offer. Neither `name` nor the label may have a line break.
+/// its contents, or `None` to withdraw the offer. Neither `name` nor the label may have a line
+/// break.
 pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
     // The guard takes one string: a line for the name, a line for the label, and then the contents.
     // An empty string means that there is no file.
@@ -27,7 +28,6 @@ pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
     call_guard("offer", &lines.unwrap_or_default());
 }
 
-/// Does nothing if the page has no guard.
 fn call_guard(method: &str, text: &str) {
     let Some(window) = window() else { return };
     let Ok(guard) = Reflect::get(&window, &"raftworksGuard".into()) else {

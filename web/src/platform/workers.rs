@@ -1,7 +1,8 @@
-//! Web Workers (`static/worker.js`), and the pool in which experiments and the Build tab's tests run.
+//! Web Workers (`static/worker.js`), and the pool in which experiments and the Build tab's tests
+//! run.
 //!
-//! Neither knows the content of a message. Each user of the pool wraps a [`WebWorker`] in a type that
-//! speaks its protocol.
+//! Neither knows the content of a message. Each user of the pool wraps a [`WebWorker`] in a type
+//! that speaks its protocol.
 
 use std::rc::Rc;
 
@@ -51,8 +52,8 @@ impl Drop for WebWorker {
     }
 }
 
-/// A fixed number of slots, each with up to one worker `W` and one job `J`. A slot starts its worker
-/// when it gets a job. Dropping the pool drops all workers.
+/// A fixed number of slots, each with up to one worker `W` and one job `J`. A slot starts its
+/// worker when it gets a job. Dropping the pool drops all workers.
 pub struct WorkerPool<W, J> {
     slots: Vec<Slot<W, J>>,
 }

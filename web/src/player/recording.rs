@@ -1,6 +1,7 @@
 //! Plays a recording: a finished run of another implementation, which cannot be changed.
 //!
-//! The recording has a run of its own, so Explore's run, branches and undo history stay as they are.
+//! The recording has a run of its own, so Explore's run, branches and undo history stay as they
+//! are.
 
 use std::rc::Rc;
 

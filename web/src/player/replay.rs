@@ -100,7 +100,6 @@ impl Player {
         self.replay_slice(target, &|events| events >= IMMEDIATE_EVENTS);
     }
 
-    /// Seeks toward `target` within a budget, and schedules the next slice if that was not enough.
     fn replay_slice(&self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
         self.update(|playback| playback.seek_within(target, is_over_budget));
         if self.read(Playback::seek_target).is_none() {

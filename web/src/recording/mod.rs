@@ -1,5 +1,5 @@
-//! Opens and shows recordings: finished runs of other Raft implementations. This module is loaded on
-//! demand.
+//! Opens and shows recordings: finished runs of other Raft implementations. This module is loaded
+//! on demand.
 //!
 //! - `open`: reads, plays and verifies a recording without blocking the page.
 //! - `dialog`: the file picker and the examples.

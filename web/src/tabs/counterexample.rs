@@ -102,7 +102,6 @@ struct CacheKey {
 }
 
 impl CounterexampleCache {
-    /// Returns the run's counterexample, which is computed again whenever its [`CacheKey`] changes.
     fn get_or_analyze(
         &mut self,
         player: &Player,
@@ -132,7 +131,6 @@ impl CounterexampleCache {
     }
 }
 
-/// A failure that the simulation has reached, and the state of the playhead.
 #[derive(PartialEq)]
 struct ReachedFailure {
     counterexample: Rc<Counterexample>,

@@ -14,8 +14,8 @@ use raftworks_view::app::state::Tab;
 
 use crate::player::{Playback, Player};
 
-/// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build waits
-/// for its tests, and Explore and "Break it" start their cluster.
+/// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build
+/// waits for its tests, and Explore and "Break it" start their cluster.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);

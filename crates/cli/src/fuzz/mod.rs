@@ -1,19 +1,26 @@
 //! `raftworks fuzz`: searches for failures by simulating many random seeds in parallel. Results are
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
-//! `run_seed` runs one seed, `result_file` defines the result format, and `chunks` groups
-//! the results. `shrink` minimizes a failure. `program` has the parts for testing a *program*:
-//! another Raft implementation, named after `--`, that replaces `raftworks-core` (the *core*).
+//! A *program* is another Raft implementation, named after `--`, that replaces `raftworks-core`
+//! (the *core*).
+//!
+//! - `run_seed`, `core_run` and `failure`: run one seed.
+//! - `chunks`, `result_file` and `totals`: group, store and add up the results.
+//! - `shrink` and `shrink_all`: minimize failures.
+//! - `program`: the parts for testing a program.
 
 mod chunks;
+mod core_run;
+mod failure;
 mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
 pub(crate) mod shrink;
+mod shrink_all;
+pub(crate) mod totals;
 
-use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -22,13 +29,13 @@ use clap::Args;
 use program::ProgramSearch;
 use raftworks_fuzz::Verdict;
 use raftworks_harness::{Harness, Pool, Report, SeedQuota};
-use result_file::FuzzTotals;
-use run_seed::{FuzzFailure, FuzzSource};
+use run_seed::FuzzSource;
 use seeds::{SeedRange, parse_seeds};
+use shrink_all::shrink_and_save;
+use totals::FuzzTotals;
 
-use crate::input::io_error;
 use crate::json_lines::LineWriter;
-use crate::output::{self, counted, print, print_json, status, success_if, warning};
+use crate::output::{self, counted, print, print_json, status, success_if};
 use crate::program::ProgramArguments;
 use crate::progress::{bar, interrupt_flag};
 
@@ -41,7 +48,7 @@ pub(crate) struct FuzzArguments {
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     #[command(flatten)]
-    what: run_seed::SourceArguments,
+    source: run_seed::SourceArguments,
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
@@ -89,7 +96,7 @@ const NOT_FOR_CONFORMANCE: [&str; 6] = [
 ];
 
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
-    let mut source = arguments.what.source(arguments.file.as_deref())?;
+    let mut source = arguments.source.source(arguments.file.as_deref())?;
     let harness = arguments.program.start(None)?;
     if arguments.conformance
         && let Some(harness) = &harness
@@ -108,9 +115,11 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }
 
+    let totals = resume(arguments, &source)?;
     let mut fuzzer = Fuzzer {
         arguments,
-        totals: resume(arguments, &source)?,
+        is_resumed: totals.seeds() > 0,
+        totals,
         source: Arc::new(source),
         program,
         stop,
@@ -139,6 +148,8 @@ struct Fuzzer<'a> {
     source: Arc<FuzzSource>,
     /// The resumed results, and those that [`Fuzzer::search`] has added.
     totals: FuzzTotals,
+    /// Whether `totals` includes results from an earlier invocation.
+    is_resumed: bool,
     /// `None` if the servers run the core.
     program: Option<ProgramSearch>,
     /// Set by Ctrl-C.
@@ -213,18 +224,19 @@ impl Fuzzer<'_> {
             .unwrap_or(SeedRange { from: 0, to: 0 });
 
         let error = self.program_error();
-        if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
+        let failed_to_start = error.is_some() && self.totals.seeds() == 0;
+        if !arguments.json && !failed_to_start {
             print(&self.totals_text(seeds, throughput))?;
         }
         if let Some(error) = error {
             return Err(error);
         }
 
-        let explained = self.shrink(throughput)?;
+        let explained = self.shrink_failures()?;
         if arguments.json {
             self.conclude_as_json(seeds, &explained)
         } else {
-            self.conclude_as_text(seeds, throughput)
+            self.conclude_as_text(seeds, &explained)
         }
     }
 
@@ -246,12 +258,15 @@ impl Fuzzer<'_> {
         }
     }
 
-    fn conclude_as_text(&self, seeds: SeedRange, throughput: &Throughput) -> Result<u8, String> {
+    fn conclude_as_text(&self, seeds: SeedRange, explained: &[Report]) -> Result<u8, String> {
+        if let Some(program) = &self.program {
+            print(&(program.body(explained, self.is_resumed) + "\n"))?;
+        }
+
         let quota = self.quota();
         let verdict = self.totals.tally.verdict(quota);
 
-        let is_resumed = throughput.seeds < self.totals.seeds();
-        if is_resumed {
+        if self.is_resumed {
             print(&self.totals.checks_off_text())?;
         }
         if verdict == Verdict::Passed && self.required_seeds().is_none() {
@@ -286,12 +301,12 @@ impl Fuzzer<'_> {
 
     /// Shrinks and saves failures. Returns their reports if the servers ran a program, whose first
     /// failure is shrunk even without `--shrink`.
-    fn shrink(&mut self, throughput: &Throughput) -> Result<Vec<Report>, String> {
+    fn shrink_failures(&mut self) -> Result<Vec<Report>, String> {
         let directory = self.arguments.shrink.as_ref();
         let failures = &self.totals.failures;
         let Some(program) = &mut self.program else {
             if let Some(directory) = directory {
-                shrink_all(&self.source, failures, directory, &self.stop)?;
+                shrink_and_save(&self.source, failures, directory, &self.stop)?;
             }
             return Ok(Vec::new());
         };
@@ -300,13 +315,7 @@ impl Fuzzer<'_> {
             status("Repeating and shrinking the failure. Press Ctrl-C to get the report sooner.");
         }
         let limit = if directory.is_some() { usize::MAX } else { 1 };
-        let explained = program.explain(&self.source, &self.totals, limit);
-
-        if !self.arguments.json {
-            let is_resumed = throughput.seeds < self.totals.seeds();
-            print(&(program.body(&explained, is_resumed) + "\n"))?;
-        }
-        Ok(explained)
+        Ok(program.explain(&self.source, &self.totals, limit))
     }
 }
 
@@ -316,52 +325,6 @@ fn failure_count(count: usize) -> String {
     } else {
         counted(count, "failure")
     }
-}
-
-/// Shrinks the first failure with each key and writes the scenarios to `dir`.
-fn shrink_all(
-    source: &FuzzSource,
-    failures: &[FuzzFailure],
-    dir: &Path,
-    stop: &AtomicBool,
-) -> Result<(), String> {
-    std::fs::create_dir_all(dir).map_err(|error| io_error("write", dir, &error))?;
-
-    let mut keys = BTreeSet::new();
-    let mut targets = BTreeSet::new();
-    for failure in failures {
-        // The shrinker preserves only a run's first violation of a property.
-        let is_first_in_run = targets.insert((failure.seed, &failure.property));
-        if !is_first_in_run {
-            continue;
-        }
-        let is_new_key = keys.insert(&failure.key);
-        if !is_new_key || stop.load(Ordering::Relaxed) {
-            continue;
-        }
-
-        let scenario = source.scenario(failure.seed);
-        let target = failure.target();
-        let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
-        else {
-            let reason = match target {
-                Some(_) => "its scenario does not reproduce the failure when saved as text",
-                None => "it violates no property",
-            };
-            warning(&format!("cannot shrink seed {}: {reason}", failure.seed));
-            continue;
-        };
-
-        let kind = failure
-            .property
-            .to_lowercase()
-            .replace(|c: char| !c.is_alphanumeric(), "-");
-        let path = dir.join(format!("{kind}-{}.raft", failure.seed));
-        std::fs::write(&path, shrunk.text()).map_err(|error| io_error("write", &path, &error))?;
-        let summary = shrunk.summary().replace('\n', "\n    ");
-        status(&format!("wrote {}\n    {summary}", path.display()));
-    }
-    Ok(())
 }
 
 /// The work of this invocation, without the resumed results.

@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use super::FuzzArguments;
 use super::chunks::Next;
-use super::result_file::FuzzTotals;
 use super::run_seed::{FuzzSource, ProgramRun, SeedResult};
+use super::totals::FuzzTotals;
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
 
@@ -23,7 +23,7 @@ pub(super) struct ProgramSearch {
     harness: Harness,
     /// Covers the seeds of this invocation, but not resumed ones.
     report: Report,
-    /// The first run with each kind of failure, until [`ProgramSearch::explain`] takes it.
+    /// The first run with each cause of failure, until [`ProgramSearch::explain`] takes it.
     failed: Vec<Trial>,
     /// The run in which the program broke the protocol, which ends the search.
     broken: Option<Trial>,
@@ -69,7 +69,7 @@ impl ProgramSearch {
 
         result.tally = self.tally_of(&summary);
 
-        // The report has one count per kind of failure, so a longer list means a new kind.
+        // The report counts failures by cause, so a longer list means a new cause.
         let known_kinds = self.report.failure_counts().len();
         self.report.add(&summary);
         if self.report.failure_counts().len() > known_kinds {
@@ -155,7 +155,6 @@ impl ProgramSearch {
         explained
     }
 
-    /// Removes the kept run of `seed`, or else runs it again. Returns `None` if it no longer fails.
     fn take_or_repeat(&mut self, source: &FuzzSource, seed: u64) -> Option<Trial> {
         match self
             .failed
@@ -177,7 +176,6 @@ impl ProgramSearch {
     }
 }
 
-/// Extends [`program::failure_json`] with the fields that only `fuzz` reports.
 fn shrunk_failure_json(failure: &Failure) -> Value {
     let path_text = |path: &PathBuf| path.display().to_string();
 

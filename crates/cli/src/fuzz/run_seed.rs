@@ -5,24 +5,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
-use raftworks_check::{
-    Coverage, PROPERTIES, Property, PropertyClass, Requirement, Violation, liveness,
-};
+use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_fuzz::swarm::SwarmResult;
-use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
-use raftworks_harness::{Cause, FailingRuns, Harness, Tally, Trial};
-use raftworks_scenario::{
-    Directive, ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld,
-};
+use raftworks_fuzz::{SwarmProfile, swarm};
+use raftworks_harness::{FailingRuns, Harness, Tally, Trial};
+use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, Protection, Rule, Setting};
-use serde::{Deserialize, Serialize};
 
+use super::core_run::{CoreRun, run_scenario_file, swarm_run};
+use super::failure::FuzzFailure;
 use crate::{input, program};
-
-/// The `property` of a failure that is an unmet expectation.
-pub(super) const EXPECTATION: &str = "Expectation";
 
 /// The options that determine the scenario for each seed.
 #[derive(Args)]
@@ -136,19 +128,6 @@ enum SourceKind {
     Scenario(Arc<Scenario>),
 }
 
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(crate) struct FuzzFailure {
-    pub(crate) seed: u64,
-    /// The name under which result files store the failure: that of a property, or for example
-    /// [`EXPECTATION`].
-    pub(crate) property: String,
-    /// The text by which failures are grouped, such as the key of a [`Cause`].
-    pub(crate) key: String,
-    pub(crate) event: u64,
-    pub(crate) time_us: u64,
-    pub(crate) detail: String,
-}
-
 pub(crate) struct SeedResult {
     pub(crate) events: u64,
     pub(crate) digest: u64,
@@ -159,18 +138,6 @@ pub(crate) struct SeedResult {
     pub(super) tally: Tally,
     /// `None` if the servers ran the core.
     pub(super) program: Option<Box<ProgramRun>>,
-}
-
-/// A run of the core, before `--property` is applied.
-struct CoreRun {
-    events: u64,
-    digest: u64,
-    coverage: Coverage,
-    failures: Vec<FuzzFailure>,
-    /// Reason why the run is inconclusive, which matters only if it has no failures.
-    inconclusive: Option<InconclusiveReason>,
-    /// Whether the run had a recovery phase, but did not have to recover.
-    is_excused: bool,
 }
 
 pub(super) struct ProgramRun {
@@ -304,7 +271,6 @@ impl FuzzSource {
         self.core_result(seed, run)
     }
 
-    /// Drops what `--property` excludes from `run`, and tallies the rest.
     fn core_result(&self, seed: u64, run: CoreRun) -> SeedResult {
         let mut failures = run.failures;
         let mut inconclusive = run.inconclusive;
@@ -335,11 +301,6 @@ impl FuzzSource {
     }
 }
 
-/// Returns whether a failure with this `name` is a broken rule.
-pub(super) fn is_rule(name: &str) -> bool {
-    Property::from_name(name).is_some_and(|property| property.class() == PropertyClass::Rule)
-}
-
 fn exercises(coverage: &Coverage, property: Property) -> bool {
     let key = format!("property {}", property.number());
     coverage
@@ -348,13 +309,12 @@ fn exercises(coverage: &Coverage, property: Property) -> bool {
 }
 
 fn program_result(trial: Trial) -> SeedResult {
-    let result = trial.result.clone();
-    let trial = result.failure.is_some().then_some(trial);
-    let failures: Vec<FuzzFailure> = result
+    let summary = trial.result.clone();
+    let failures: Vec<FuzzFailure> = summary
         .failure
         .iter()
         .map(|failure| FuzzFailure {
-            seed: result.seed,
+            seed: summary.seed,
             property: failure.kind.name().to_owned(),
             key: failure.key(),
             event: failure.event,
@@ -364,161 +324,14 @@ fn program_result(trial: Trial) -> SeedResult {
         .collect();
 
     SeedResult {
-        events: result.events,
-        digest: result.digest,
-        coverage: result.coverage.clone(),
+        events: summary.events,
+        digest: summary.digest,
+        coverage: summary.coverage.clone(),
         tally: Tally::default(),
         failures,
         program: Some(Box::new(ProgramRun {
-            summary: result,
-            trial,
+            trial: summary.failure.is_some().then_some(trial),
+            summary,
         })),
-    }
-}
-
-fn swarm_run(outcome: SwarmResult) -> CoreRun {
-    let seed = outcome.seed;
-    let mut failures: Vec<FuzzFailure> = outcome
-        .violations
-        .iter()
-        .map(|violation| FuzzFailure::of_violation(seed, violation))
-        .collect();
-    if let Some(verdict) = &outcome.liveness
-        && !verdict.holds()
-    {
-        failures.push(FuzzFailure::of_recovery(
-            seed,
-            verdict,
-            outcome.events,
-            outcome.time.0,
-        ));
-    }
-
-    // An abort normally comes with a violation, which describes it better.
-    if let Some(reason) = &outcome.abort_reason
-        && failures.is_empty()
-    {
-        failures.push(FuzzFailure {
-            seed,
-            property: "Aborted".to_owned(),
-            key: "aborted".to_owned(),
-            event: outcome.events,
-            time_us: outcome.time.0,
-            detail: reason.to_string(),
-        });
-    }
-
-    CoreRun {
-        events: outcome.events,
-        digest: outcome.digest.value(),
-        inconclusive: outcome.inconclusive_reason(),
-        is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
-        coverage: outcome.coverage,
-        failures,
-    }
-}
-
-/// Runs a scenario from a file, and also checks its expectations.
-fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun {
-    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
-    world.omit_packets();
-    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
-    checker.observe(&world);
-    let mut recovery = RecoveryMonitor::default();
-
-    while world.events() < Run::MAX_EVENTS {
-        if world.next_event_by(scenario.until).is_none() {
-            break;
-        }
-        checker.observe(&world);
-        recovery.observe(&world);
-    }
-    let expectations = checker.finish(&world);
-    let is_cut_short = world.events() >= Run::MAX_EVENTS;
-
-    // Violations that the scenario expects are not failures.
-    let mut failures: Vec<FuzzFailure> = scenario
-        .unexpected_violations(world.violations())
-        .map(|violation| FuzzFailure::of_violation(seed, violation))
-        .collect();
-    if let Some(verdict) = recovery.verdict()
-        && !verdict.holds()
-    {
-        failures.push(FuzzFailure::of_recovery(
-            seed,
-            verdict,
-            world.events(),
-            world.now().0,
-        ));
-    }
-    for expectation in &expectations {
-        if !is_cut_short && Verdict::of_expectation(expectation) == Verdict::Failed {
-            failures.push(FuzzFailure::of_expectation(seed, expectation, &world));
-        }
-    }
-
-    CoreRun {
-        events: world.events(),
-        digest: world.digest().value(),
-        coverage: world.coverage(),
-        is_excused: recovery
-            .verdict()
-            .is_some_and(|verdict| !verdict.guaranteed),
-        inconclusive: if is_cut_short {
-            Some(InconclusiveReason::EventLimit)
-        } else {
-            InconclusiveReason::of_run(&world, &recovery, &expectations)
-        },
-        failures,
-    }
-}
-
-impl FuzzFailure {
-    fn of_violation(seed: u64, violation: &Violation) -> FuzzFailure {
-        FuzzFailure {
-            seed,
-            property: violation.property.name().to_owned(),
-            key: Cause::of_violation(violation, None).to_string(),
-            event: violation.event,
-            time_us: violation.time.0,
-            detail: violation.detail.to_string(),
-        }
-    }
-
-    fn of_recovery(seed: u64, verdict: &LivenessVerdict, event: u64, time_us: u64) -> FuzzFailure {
-        FuzzFailure {
-            seed,
-            property: liveness::NAME.to_owned(),
-            key: Cause::of_recovery(verdict)
-                .map_or("liveness".to_owned(), |cause| cause.to_string()),
-            event,
-            time_us,
-            detail: verdict.to_string(),
-        }
-    }
-
-    fn of_expectation(
-        seed: u64,
-        expectation: &ExpectationResult,
-        world: &ScenarioWorld,
-    ) -> FuzzFailure {
-        FuzzFailure {
-            seed,
-            property: EXPECTATION.to_owned(),
-            key: "expectation".to_owned(),
-            event: world.events(),
-            time_us: expectation.decided_at.map_or(world.now().0, |time| time.0),
-            detail: format!(
-                "line {}: {}: {}",
-                expectation.line,
-                expectation.text,
-                expectation.detail()
-            ),
-        }
-    }
-
-    /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
-    pub(crate) fn target(&self) -> Option<ShrinkTarget> {
-        ShrinkTarget::from_name(&self.property)
     }
 }

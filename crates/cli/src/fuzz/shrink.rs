@@ -11,7 +11,8 @@ use raftworks_harness::Harness;
 use raftworks_scenario::Scenario;
 use raftworks_view::i18n::time;
 
-use super::run_seed::{FuzzFailure, FuzzSource, SourceArguments};
+use super::failure::FuzzFailure;
+use super::run_seed::{FuzzSource, SourceArguments};
 use crate::input::io_error;
 use crate::output::{FAILURE, SUCCESS, counted, print_data, status};
 use crate::program::{self, ProgramArguments};

@@ -115,7 +115,6 @@ impl Block<'_> {
         self.chapter.file.with_file_name("").join(file)
     }
 
-    /// Plays the recording in `file`. Returns `None` unless this block is a player for one.
     pub(super) fn recording(&self, file: &str) -> Result<Option<RecordedRun>, String> {
         let path = self.path_in_chapter_dir(file);
         if !self.is_player() || !self.body.trim().is_empty() || !recording_file::is_recording(&path)

@@ -173,7 +173,6 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the first of `views` that can be rendered as an image, or else the default subject.
 fn poster_subject(views: &str) -> Result<ImageSubject, String> {
     let mut subjects = Vec::new();
     for name in views.split_whitespace() {

@@ -1,44 +1,46 @@
 //! `raftworks run`: simulates a scenario and checks the assertions in it, such as
 //! `expect leader by 2s`.
 //!
-//! - `report`: the result, as text or JSON.
+//! - `result`: the result and its verdict.
+//! - `report`, `summary` and `json`: the result as text, as one line, and as JSON.
 //! - `explain`: the report that `--explain` prints.
-//! - `events`: the lines that `--events` writes.
+//! - `event_log` and `events`: the file that `--events` writes, and its lines.
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
 
 mod crdt;
+mod event_log;
 mod events;
 mod explain;
+mod json;
 mod program;
 mod report;
+mod result;
 mod skipped_steps;
+mod summary;
 
-use std::fs::File;
-use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
 use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_fuzz::Verdict;
 use raftworks_fuzz::external::reveal_lost_command;
-use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
-use raftworks_scenario::{
-    Challenge, ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld,
-};
+use raftworks_scenario::{Challenge, ExpectationChecker, Run, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::explain::run_history::RunHistory;
 use raftworks_view::scenarios::challenges;
 
 use crate::built_in;
-use crate::input::{STANDARD_INPUT, io_error};
+use crate::input::STANDARD_INPUT;
 use crate::output::{self, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
-use crate::run::events::{caption_count, json_line};
+use crate::run::event_log::EventLog;
 use crate::run::explain::Explanation;
 use crate::run::program::{ProgramMonitor, ProgramResult};
+use crate::run::result::RunResult;
 use crate::run::skipped_steps::SkippedStep;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::parse_duration;
@@ -71,87 +73,13 @@ pub(crate) struct RunArguments {
     program: ProgramArguments,
 }
 
-pub(crate) struct RunResult {
-    /// The run, with its playhead at the end.
-    pub(crate) run: Run,
-    /// The time at which the run ended.
-    pub(crate) until: Time,
-    pub(crate) expectations: Vec<ExpectationResult>,
-    /// Actions that could not be performed.
-    pub(crate) skipped: Vec<SkippedStep>,
-    /// The report for `--explain`.
-    pub(crate) explanation: Option<Explanation>,
-    /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
-    pub(crate) crdt: Option<comparison::CrdtComparison>,
-    /// The liveness check that `settle` starts.
-    pub(crate) recovery: RecoveryMonitor,
-    /// The further results if the servers ran a program.
-    pub(crate) program: Option<ProgramResult>,
-    /// The result of checking a challenge: the number of moves in its solution, or an error if the
-    /// challenge is faulty. `Ok(None)` if there was no solution to check.
-    pub(crate) solution: Result<Option<u32>, String>,
-}
-
-impl RunResult {
-    pub(crate) fn verdict(&self) -> Verdict {
-        if self.has_failed() {
-            Verdict::Failed
-        } else if self.inconclusive_reason().is_some() {
-            Verdict::Inconclusive
-        } else {
-            Verdict::Passed
-        }
-    }
-
-    /// Returns what the run left undone, unless it failed.
-    pub(crate) fn inconclusive_reason(&self) -> Option<String> {
-        if self.has_failed() {
-            return None;
-        }
-        match &self.program {
-            Some(program) => program.inconclusive_reason(),
-            None => {
-                InconclusiveReason::of_run(self.run.world(), &self.recovery, &self.expectations)
-                    .map(|reason| reason.to_string())
-            }
-        }
-    }
-
-    /// Returns the number of expectations that are known to be unmet.
-    pub(crate) fn unmet_expectations(&self) -> usize {
-        self.expectations
-            .iter()
-            .map(Verdict::of_expectation)
-            .filter(|&verdict| verdict == Verdict::Failed)
-            .count()
-    }
-
-    fn has_failed(&self) -> bool {
-        // Only a program's monitor knows which of its failures are known ones.
-        if let Some(program) = &self.program {
-            return program.failure().is_some();
-        }
-
-        let world = self.run.world();
-        let mut violations = world.scenario().unexpected_violations(world.violations());
-        violations.next().is_some()
-            || self.solution.is_err()
-            || self.unmet_expectations() > 0
-            || self
-                .recovery
-                .verdict()
-                .is_some_and(|liveness| !liveness.holds())
-            || world.abort_reason().is_some()
-    }
-}
-
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
     if arguments.list {
         print(&built_in::list())?;
         return Ok(output::SUCCESS);
     }
 
-    let mut result = replay(arguments)?;
+    let mut result = run_scenario(arguments)?;
     let verdict = result.verdict();
     if let Some(program) = &mut result.program
         && (arguments.record || verdict == Verdict::Failed)
@@ -161,12 +89,12 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
     }
 
     if arguments.json {
-        print_json(&report::json(&result))?;
+        print_json(&json::report(&result))?;
         return Ok(success_if(verdict == Verdict::Passed));
     }
 
     let text = report::text(&result);
-    let summary = report::summary(&result);
+    let summary = summary::summarize(&result);
 
     // End the program first, so that its standard error cannot follow the verdict.
     drop(result);
@@ -186,8 +114,7 @@ fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run
     Ok(Run::new(Arc::new(scenario), run.seed()))
 }
 
-/// Runs the scenario or link, with the core or with the program after `--`.
-fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
+fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
     let (run, link_time) = arguments.played.open()?;
     let Some(harness) = arguments.program.start(Some(status))? else {
         return play(arguments, run, link_time, None);
@@ -199,7 +126,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     // The scenario may end before anything shows that an acknowledged command is lost. Look for a
     // lost command even after a broken rule, because the loss would show why that rule matters.
     let failure = result.program.as_ref().and_then(ProgramResult::failure);
-    if failure.is_none_or(|failure| !harness.stops_at(&failure.kind))
+    let has_final_failure = failure.is_some_and(|failure| harness.stops_at(&failure.kind));
+    if !has_final_failure
         && arguments.until.is_none()
         && let Some(extended) = reveal_lost_command(result.run.world())
     {
@@ -212,7 +140,6 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     Ok(result)
 }
 
-/// Advances `run` to its end, and checks every event.
 fn play(
     arguments: &RunArguments,
     mut run: Run,
@@ -317,7 +244,6 @@ impl<'a> Observers<'a> {
         Ok(())
     }
 
-    /// Collects the results of a run that has reached `until` or continued past it.
     fn finish(
         self,
         run: Run,
@@ -356,70 +282,5 @@ impl<'a> Observers<'a> {
             program,
             solution,
         })
-    }
-}
-
-fn is_same_file(one: &Path, other: &Path) -> bool {
-    let canonical = |path: &Path| path.canonicalize().ok();
-    canonical(one).is_some() && canonical(one) == canonical(other)
-}
-
-/// The file that `--events` names.
-struct EventLog<'a> {
-    path: &'a Path,
-    file: BufWriter<File>,
-    /// The number of captions shown as of the previous `write`. A different count means that the
-    /// latest event has shown a caption, so `write` must be called after each event.
-    captions: u32,
-}
-
-impl<'a> EventLog<'a> {
-    /// Creates the file, refusing to overwrite the scenario.
-    fn create(
-        path: &'a Path,
-        scenario: Option<&Path>,
-        world: &ScenarioWorld,
-    ) -> Result<EventLog<'a>, String> {
-        if scenario.is_some_and(|scenario| is_same_file(path, scenario)) {
-            let path = path.display();
-            return Err(format!("refusing to overwrite the scenario file {path}"));
-        }
-
-        let file = File::create(path).map_err(|error| io_error("write", path, &error))?;
-        Ok(EventLog {
-            path,
-            file: BufWriter::new(file),
-            captions: caption_count(world),
-        })
-    }
-
-    /// Appends the latest event.
-    fn write(&mut self, world: &ScenarioWorld) -> Result<(), String> {
-        let captions = caption_count(world);
-        let caption = if captions == self.captions {
-            None
-        } else {
-            world.caption()
-        };
-        self.captions = captions;
-
-        let Some(event) = world.last_event() else {
-            return Ok(());
-        };
-        let mut line = json_line(event, caption.map(|caption| &*caption.text));
-        if event.is_external {
-            line["sent_info"] = event
-                .sent
-                .iter()
-                .map(|&id| events::description(world, id))
-                .collect();
-        }
-        writeln!(self.file, "{line}").map_err(|error| io_error("write", self.path, &error))
-    }
-
-    fn finish(mut self) -> Result<(), String> {
-        self.file
-            .flush()
-            .map_err(|error| io_error("write", self.path, &error))
     }
 }

@@ -1,4 +1,4 @@
-//! Formats the result of `raftworks run` as text or JSON.
+//! Formats the result of `raftworks run` as text.
 
 use std::fmt::Write as _;
 
@@ -6,224 +6,15 @@ use raftworks_check::liveness::NAME;
 use raftworks_fuzz::Verdict;
 use raftworks_harness::FailureKind;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_scenario::analysis::report::{
-    LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
-};
-use raftworks_sim::{Host, Protection, Role, Rule};
+use raftworks_scenario::analysis::report::role_name;
+use raftworks_sim::{Host, Role, Rule};
 use raftworks_view::i18n::time;
 use raftworks_view::panels::members::{MemberRole, effective_configuration, member_role};
-use serde::Serialize;
 
+use super::program::ProgramResult;
+use super::result::RunResult;
+use super::skipped_steps;
 use crate::output::counted;
-use crate::run::explain::Explanation;
-use crate::run::program::ProgramResult;
-use crate::run::skipped_steps::SkippedStep;
-use crate::run::{RunResult, skipped_steps};
-
-/// The output of `--json`. The fields are documented in `docs/json.md`.
-#[derive(Serialize)]
-struct RunReport<'a> {
-    scenario: &'a str,
-    seed: u64,
-    time_us: u64,
-    events: u64,
-    digest: String,
-    ok: bool,
-    verdict: &'static str,
-    inconclusive_reason: Option<String>,
-    rules_off: Vec<&'static str>,
-    servers: Vec<ServerReport>,
-    violations: Vec<ViolationReport>,
-    warnings: Vec<ViolationReport>,
-    /// The reason why the run was aborted.
-    finding: Option<String>,
-    recovery: Option<RecoveryReport>,
-    expectations: Vec<ExpectationReport<'a>>,
-    /// Present only if links are tapped or messages are protected.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    attack: Option<AttackReport>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    crdt: Option<serde_json::Value>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    challenge_error: Option<&'a String>,
-    skipped: &'a [SkippedStep],
-    /// The lines of the steps that were never triggered.
-    waiting: Vec<u32>,
-    linearizability: LinearizabilityReport,
-    history: Vec<OperationReport>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    explanation: Option<&'a Explanation>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    implementation: Option<serde_json::Value>,
-}
-
-/// Counts of intercepted commands and rejected messages.
-#[derive(Serialize)]
-struct AttackReport {
-    commands_read: u64,
-    commands_hidden: u64,
-    forged: u64,
-    replayed: u64,
-    rate_limited: u64,
-}
-
-impl AttackReport {
-    fn from_world(world: &ScenarioWorld) -> Option<AttackReport> {
-        let [forged, replayed, rate_limited] = world.coverage().rejected_message_counts();
-        let report = AttackReport {
-            commands_read: world.commands_read(),
-            commands_hidden: world.commands_hidden(),
-            forged,
-            replayed,
-            rate_limited,
-        };
-
-        let is_protected = world.settings().options.protection != Protection::Off;
-        let has_counts = report.commands_read + report.commands_hidden + rate_limited > 0;
-        (is_protected || has_counts).then_some(report)
-    }
-}
-
-#[derive(Serialize)]
-struct ExpectationReport<'a> {
-    line: u32,
-    text: &'a str,
-    holds: bool,
-    detail: String,
-}
-
-#[derive(Serialize)]
-struct RecoveryReport {
-    holds: bool,
-    detail: String,
-}
-
-pub(crate) fn json(result: &RunResult) -> impl Serialize {
-    let world = result.run.world();
-    RunReport {
-        scenario: &world.scenario().title,
-        seed: world.seed(),
-        time_us: result.until.0,
-        events: world.events(),
-        digest: world.digest().to_string(),
-        ok: result.verdict() == Verdict::Passed,
-        verdict: result.verdict().key(),
-        inconclusive_reason: result.inconclusive_reason(),
-        rules_off: world
-            .ever_disabled_rules()
-            .into_iter()
-            .map(Rule::name)
-            .collect(),
-        servers: world.hosts().iter().map(ServerReport::from).collect(),
-        violations: world
-            .violations()
-            .iter()
-            .map(ViolationReport::from)
-            .collect(),
-        warnings: world.warnings().iter().map(ViolationReport::from).collect(),
-        finding: world.abort_reason().map(ToString::to_string),
-        recovery: result.recovery.verdict().map(|verdict| RecoveryReport {
-            holds: verdict.holds(),
-            detail: verdict.to_string(),
-        }),
-        expectations: result
-            .expectations
-            .iter()
-            .map(|expectation| ExpectationReport {
-                line: expectation.line,
-                text: &expectation.text,
-                holds: expectation.holds,
-                detail: expectation.detail(),
-            })
-            .collect(),
-        attack: AttackReport::from_world(world),
-        crdt: result.crdt.as_ref().map(super::crdt::as_json),
-        challenge_error: result.solution.as_ref().err(),
-        skipped: &result.skipped,
-        waiting: skipped_steps::untriggered_lines(world),
-        linearizability: LinearizabilityReport::new(world),
-        history: world
-            .history()
-            .records()
-            .map(OperationReport::from)
-            .collect(),
-        explanation: result.explanation.as_ref(),
-        implementation: result.program.as_ref().map(ProgramResult::to_json),
-    }
-}
-
-/// Summarizes the result for the verdict line. A failed run lists only its failures.
-pub(crate) fn summary(result: &RunResult) -> String {
-    if let Some(reason) = result.inconclusive_reason() {
-        return reason;
-    }
-    if result.verdict() == Verdict::Passed {
-        return pass_summary(result);
-    }
-    match &result.program {
-        Some(program) => program.summary(),
-        None => failure_summary(result),
-    }
-}
-
-fn pass_summary(result: &RunResult) -> String {
-    let mut parts = Vec::new();
-    let total = result.expectations.len();
-    if total > 0 {
-        parts.push(format!("{total} of {}", counted(total, "expectation")));
-    }
-    if let Ok(Some(moves)) = result.solution {
-        parts.push(format!("solved in {}", counted(moves as usize, "move")));
-    }
-
-    let has_known_failures = result
-        .program
-        .as_ref()
-        .is_some_and(ProgramResult::has_known_failures);
-    parts.push(match result.run.world().violations().len() {
-        _ if has_known_failures => "only known failures".to_owned(),
-        0 => "no violations".to_owned(),
-        count => counted(count, "expected violation"),
-    });
-    parts.join(", ")
-}
-
-fn failure_summary(result: &RunResult) -> String {
-    let world = result.run.world();
-    let unmet = result.unmet_expectations();
-
-    let mut parts = Vec::new();
-    if unmet > 0 {
-        let total = counted(result.expectations.len(), "expectation");
-        parts.push(format!("{unmet} of {total}"));
-    }
-
-    parts.extend(unexpected_violations(world));
-    if result
-        .recovery
-        .verdict()
-        .is_some_and(|liveness| !liveness.holds())
-    {
-        parts.push("the cluster did not recover".to_owned());
-    }
-    if world.abort_reason().is_some() {
-        parts.push("the run was aborted".to_owned());
-    }
-    if let Err(defect) = &result.solution {
-        parts.push(defect.clone());
-    }
-    parts.join(", ")
-}
-
-/// Names the first unexpected violation, and counts the others.
-fn unexpected_violations(world: &ScenarioWorld) -> Option<String> {
-    let mut violations = world.scenario().unexpected_violations(world.violations());
-    let name = violations.next()?.property.name();
-    Some(match violations.count() {
-        0 => name.to_owned(),
-        later => format!("{name} and {}", counted(later, "later violation")),
-    })
-}
 
 /// Formats everything that precedes the verdict line.
 pub(crate) fn text(result: &RunResult) -> String {
@@ -369,10 +160,10 @@ fn add_expectations(out: &mut String, result: &RunResult) {
         out.push('\n');
     }
     for expectation in &result.expectations {
-        let mark = mark(Verdict::of_expectation(expectation));
+        let symbol = mark(Verdict::of_expectation(expectation));
         let _ = write!(
             out,
-            "{mark} line {}: {}",
+            "{symbol} line {}: {}",
             expectation.line, expectation.text
         );
         let detail = expectation.detail();

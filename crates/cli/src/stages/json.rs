@@ -79,7 +79,6 @@ pub(super) fn report(
     outcome: &Outcome,
     scenarios: &[ScenarioResult],
 ) -> TestReport {
-    // The fields that depend on the outcome. The common ones are added below.
     let report = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
         Outcome::Inconclusive(totals) => TestReport {

@@ -1,11 +1,12 @@
 //! `raftworks test`: runs the tests of the stages on a learner's Raft, as the Build tab does.
 //!
 //! Anything that the learner's code can cause, including a syntax error or a crash, is a failed
-//! test with a report. Only a wrong command line is an error.
+//! test with a report.
 //!
 //! - `code`: runs a JavaScript file or a program.
 //! - `child`: tests a JavaScript file in a process that may crash.
 //! - `workers`: performs the jobs of a session on threads.
+//! - `outcome`: the ways in which a stage can end, and the recording of a failure.
 //! - `text`, `json` and `junit`: format the outcome.
 //! - `new`: writes a starting project.
 
@@ -14,30 +15,26 @@ mod code;
 mod json;
 mod junit;
 pub(crate) mod new;
+mod outcome;
 mod text;
 mod workers;
 
 use std::ffi::OsString;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::{ArgGroup, Args};
 use code::{Code, Opened, Subject};
+use outcome::{FailedRun, Outcome};
 use raftworks_harness::{Pool, ProgramCommand};
-use raftworks_scenario::recording::ReportedFailure;
-use raftworks_stages::explain::Explanation;
-use raftworks_stages::javascript::LoadError;
-use raftworks_stages::trial::{MAX_SEEDS, Origin};
-use raftworks_stages::{
-    ProgramError, Replay, Report, ScenarioResult, Session, Stage, Totals, Trial,
-};
+use raftworks_stages::trial::MAX_SEEDS;
+use raftworks_stages::{Replay, Report, ScenarioResult, Session, Stage};
 use serde::{Deserialize, Serialize};
 
 use crate::input::io_error;
 use crate::output;
 use crate::program::{DEFAULT_OUTPUT_DIR, parse_timeout};
-use crate::recording_file::{playable, write_recording};
 
 /// Arguments of `raftworks test`.
 #[derive(Args)]
@@ -94,30 +91,19 @@ struct StageReport {
     json: json::TestReport,
 }
 
-enum Outcome {
-    Passed(Totals),
-    /// No run failed, but too many were inconclusive.
-    Inconclusive(Totals),
-    Failed(Box<FailedRun>),
-    /// The JavaScript file cannot run.
-    NotLoaded(LoadError),
-    /// This trial failed, but passed when it was repeated.
-    NotRepeatable(Trial),
-    /// The program or the engine stopped working.
-    Aborted(ProgramError),
-    /// The program stopped working at the last call of this run.
-    AbortedRun(Box<FailedRun>),
-    /// The tests reached this time limit.
-    TimedOut(Duration),
-}
-
-struct FailedRun {
-    replay: Replay,
-    explanation: Explanation,
-    /// The hash of the events, unless the run was aborted.
-    digest: Option<u64>,
-    /// The path of the recording, if it could be written.
-    recording: Option<PathBuf>,
+impl StageReport {
+    fn new(
+        stage: Stage,
+        subject: &Subject,
+        outcome: &Outcome,
+        scenarios: &[ScenarioResult],
+    ) -> StageReport {
+        StageReport {
+            text: text::report(stage, subject, outcome),
+            summary: text::verdict(stage, outcome),
+            json: json::report(stage, subject, outcome, scenarios),
+        }
+    }
 }
 
 fn parse_stage(text: &str) -> Result<Stage, String> {
@@ -295,63 +281,4 @@ fn run_session(
             None => Outcome::Aborted(error),
         },
     })
-}
-
-impl StageReport {
-    fn new(
-        stage: Stage,
-        subject: &Subject,
-        outcome: &Outcome,
-        scenarios: &[ScenarioResult],
-    ) -> StageReport {
-        StageReport {
-            text: text::report(stage, subject, outcome),
-            summary: text::verdict(stage, outcome),
-            json: json::report(stage, subject, outcome, scenarios),
-        }
-    }
-}
-
-impl FailedRun {
-    /// Explains the failure of `replay`, and writes its recording to `directory`.
-    fn new(
-        replay: Replay,
-        digest: Option<u64>,
-        subject: &Subject,
-        directory: &Path,
-    ) -> Result<FailedRun, String> {
-        let explanation = Explanation::new(&replay, subject.source.as_deref(), subject.language)
-            .ok_or("the replay of the failure passed")?;
-
-        // A grader's directory may be read-only, and the verdict matters more.
-        let recording = save_recording(&replay, &explanation, directory);
-        Ok(FailedRun {
-            recording: recording.inspect_err(|error| output::warning(error)).ok(),
-            digest,
-            replay,
-            explanation,
-        })
-    }
-}
-
-fn save_recording(
-    replay: &Replay,
-    explanation: &Explanation,
-    directory: &Path,
-) -> Result<PathBuf, String> {
-    let headline = explanation.headline.to_string();
-    let details = match &explanation.quote {
-        Some(quote) => format!("{quote} {}", explanation.details),
-        None => explanation.details.to_string(),
-    };
-    let failure = ReportedFailure::new(explanation.moment(), &headline, details.trim());
-    let json = playable(&replay.recording.clone().with_reported_failure(failure))
-        .ok_or("the run is too long to be recorded")?;
-
-    let stage = replay.trial.stage;
-    let stem = match &replay.trial.origin {
-        Origin::Scenario(key) => format!("stage-{stage}-{key}"),
-        Origin::Seed(seed) => format!("stage-{stage}-seed-{seed}"),
-    };
-    write_recording(directory, &stem, &json)
 }

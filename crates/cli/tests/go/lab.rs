@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::Edits;
+
 /// Writes the module to `root`, and returns the directory of its Raft package.
 pub(crate) fn generate(
     testdata: &Path,
@@ -39,7 +41,7 @@ pub(crate) fn generate(
     } else {
         "SaveStateAndSnapshot"
     };
-    let persister = PERSISTER.replace("SAVE", save);
+    let persister = replace(PERSISTER, "SAVE", save);
     if is_split {
         write(
             "raftapi/api.go",
@@ -83,15 +85,28 @@ fn flaw_file(flaw: &str) -> String {
 
 /// Returns the lab's API around the replica. `save` names the persister's method.
 fn shim_file(save: &str, is_split: bool) -> String {
-    let shim = SHIM.replace("SAVE", save);
-    if !is_split {
-        return shim.replace("IMPORTS", "").replace("RESULT", "*Raft");
-    }
+    let edits: &Edits = if is_split {
+        &[
+            ("IMPORTS", r#""MODULE/raftapi"; tester "MODULE/tester1""#),
+            ("ApplyMsg", "raftapi.ApplyMsg"),
+            ("*Persister", "*tester.Persister"),
+            ("RESULT {", r#"raftapi.Raft { tester.Annotate("started");"#),
+        ]
+    } else {
+        &[("IMPORTS", ""), ("RESULT", "*Raft")]
+    };
 
-    shim.replace("IMPORTS", "\"MODULE/raftapi\"; tester \"MODULE/tester1\"")
-        .replace("ApplyMsg", "raftapi.ApplyMsg")
-        .replace("*Persister", "*tester.Persister")
-        .replace("RESULT {", "raftapi.Raft { tester.Annotate(\"started\");")
+    let mut shim = replace(SHIM, "SAVE", save);
+    for (old, new) in edits {
+        shim = replace(&shim, old, new);
+    }
+    shim
+}
+
+#[track_caller]
+fn replace(template: &str, old: &str, new: &str) -> String {
+    assert!(template.contains(old), "no “{old}” in the template");
+    template.replace(old, new)
 }
 
 const LABRPC: &str = "package labrpc

@@ -11,6 +11,7 @@
 //! [`cases`] lists the bounds to check the model within.
 
 mod cases;
+mod fingerprint;
 mod model;
 mod node;
 mod properties;

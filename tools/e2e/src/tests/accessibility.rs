@@ -121,7 +121,6 @@ pub(super) fn check_no_findings(findings: &[String]) -> TestResult {
     Err(format!("{} findings:\n    {list}", findings.len()).into())
 }
 
-/// Returns the strings of an array that a script has returned.
 pub(super) fn texts(value: &Value) -> Vec<String> {
     value
         .as_array()

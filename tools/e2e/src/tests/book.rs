@@ -161,7 +161,6 @@ fn has_player(page: &Path) -> bool {
     std::fs::read_to_string(page).is_ok_and(|html| html.contains("<raft-playground"))
 }
 
-/// Returns the files and folders in `folder`, or none if it cannot be read.
 fn files_in(folder: &Path) -> impl Iterator<Item = PathBuf> {
     std::fs::read_dir(folder)
         .into_iter()

@@ -45,7 +45,6 @@ const HEADLINE: &str = "[data-part=brief] h1";
 /// The editor's shadow root.
 const EDITOR: &str = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
 
-/// Opens the Build tab on `code` in `stage`, and waits for the editor.
 pub(super) fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
     let script = format!("{OPEN_BUILD} build(...arguments)");
     browser.run_with(&script, &json!([stage, code]))?;

@@ -81,7 +81,6 @@ impl Case {
     }
 }
 
-/// Returns a case for each hostile string.
 fn cases() -> TestResult<Vec<Case>> {
     let strings: Vec<String> =
         serde_json::from_str(include_str!("../../../../crates/view/tests/hostile.json"))

@@ -219,14 +219,12 @@ pub(crate) fn run(
     Err(message.into())
 }
 
-/// The numbers of tests that passed and failed.
 #[derive(Default)]
 struct Tally {
     passed: usize,
     failed: usize,
 }
 
-/// Runs the tests on several workers, each with its own driver.
 fn run_in_parallel(
     server: &TestServer,
     kind: BrowserKind,
@@ -252,7 +250,6 @@ fn run_in_parallel(
     Ok(total)
 }
 
-/// Runs tests from the queue until it is empty.
 fn run_worker(
     server: &TestServer,
     kind: BrowserKind,

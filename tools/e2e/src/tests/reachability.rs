@@ -298,7 +298,6 @@ fn perform(browser: &Browser<'_>, step: &str) -> TestResult {
     }
 }
 
-/// Types `words` into the open search, and picks the selected result.
 fn pick_from_search(browser: &Browser<'_>, words: &str) -> TestResult {
     let field = "document.activeElement?.matches('[data-part=find] input')";
     browser.wait("the search field to get focus", &format!("return {field}"))?;

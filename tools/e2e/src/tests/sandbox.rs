@@ -96,7 +96,6 @@ fn digest(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("the digest", &result["digest"], &native["digest"])
 }
 
-/// Tests `code` in stage 8 with the CLI, and returns its report.
 fn test_with_cli(code: &str) -> TestResult<Value> {
     let mut command = Command::new(raftworks()?);
     let name = format!("raftworks-solution-{}.js", std::process::id());

@@ -32,8 +32,7 @@ const ARCHIVES: [(&str, &str); 4] = [
     ),
 ];
 
-/// Downloads a tool into `folder`. Returns `false` if it is not the pinned release of Trunk, if
-/// there is no archive for this host, or if downloading or unpacking fails.
+/// Returns whether it has put the tool into `folder`. Only the pinned Trunk is available this way.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     let host = host_triple().unwrap_or_default();
     let Some((_, digest)) = ARCHIVES.iter().find(|(triple, _)| *triple == host) else {

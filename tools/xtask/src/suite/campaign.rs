@@ -7,7 +7,7 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::browser_tests;
-use super::steps::{self, Selection, Step};
+use super::steps::{Selection, Step, run as run_steps};
 use crate::TaskResult;
 use crate::build::site::Findings;
 use crate::build::{npm_package, playground, screenshots, serve, site};
@@ -49,7 +49,7 @@ pub(crate) fn run(selection: &Selection) -> TaskResult {
     all.extend(implementation_steps()?);
     all.extend(oracle_steps());
     all.extend(core_steps());
-    steps::run("campaign", all, selection)
+    run_steps("campaign", all, selection)
 }
 
 fn packaging_steps() -> Vec<Step> {
@@ -126,9 +126,14 @@ fn browser_steps() -> Vec<Step> {
             embedding_guide::check,
         )
         .needs(Chromium.prerequisites()),
-        Step::new("firefox", "end-to-end tests in Firefox", firefox).needs(Firefox.prerequisites()),
-        Step::new("webkit", "the journeys in WebKit, except Build", webkit)
-            .needs(Webkit.prerequisites()),
+        Step::new("firefox", "end-to-end tests in Firefox", test_in_firefox)
+            .needs(Firefox.prerequisites()),
+        Step::new(
+            "webkit",
+            "the journeys in WebKit, except Build",
+            test_in_webkit,
+        )
+        .needs(Webkit.prerequisites()),
     ]
 }
 
@@ -171,8 +176,8 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
 
     for (shard, filter) in GO_SHARD_FILTERS {
         let description = "`raftworks go` finds bugs, and passes correct code with 5,000 seeds";
-        let run = move || adapters::run_go_tests_optimized(filter);
-        steps.push(Step::new(format!("go/{shard}"), description, run).needs(&[GO]));
+        let test = move || adapters::run_go_tests_optimized(filter);
+        steps.push(Step::new(format!("go/{shard}"), description, test).needs(&[GO]));
     }
 
     for (shard, filter) in STAGE_SHARD_FILTERS {
@@ -180,7 +185,7 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
         steps.push(Step::new(
             format!("stages/{shard}"),
             description,
-            move || stages(filter),
+            move || test_stages(filter),
         ));
     }
     Ok(steps)
@@ -192,19 +197,19 @@ fn oracle_steps() -> Vec<Step> {
         Step::new(
             "second-opinion",
             "differential testing of the checkers on 20,000 seeds with a rule disabled",
-            differential,
+            test_checkers_differentially,
         ),
         Step::new(
             "labs",
             "the labs' statements about 200 random clusters match independent oracles",
-            lab_claims,
+            test_lab_claims,
         ),
     ];
     steps.extend(shards(
         "claims",
         "every statement about 100,000 random runs is true",
         CLAIM_SHARD_COUNT,
-        claims,
+        test_claims,
     ));
     steps
 }
@@ -215,12 +220,12 @@ fn core_steps() -> Vec<Step> {
         Step::new(
             "rules",
             "no disabled rule causes a panic (500 seeds per rule)",
-            rules,
+            test_disabled_rules,
         ),
         Step::new(
             "kills",
             "the replicated store stays linearizable through ten minutes of process kills",
-            kills,
+            test_process_kills,
         ),
         Step::new(
             "states",
@@ -235,25 +240,25 @@ fn core_steps() -> Vec<Step> {
         Step::new(
             "subtle",
             "hand-written mutants, and how soon the fuzzer finds each",
-            handwritten_mutants,
+            test_subtle_mutants,
         ),
         Step::new(
             "unseen",
             "the fuzzer finds 90% of the mutants written without knowledge of it",
-            unseen_mutants,
+            test_unseen_mutants,
         ),
     ];
     steps.extend(shards(
         "seeds",
         "fuzzing of a million seeds with all fault types",
         SEED_SHARD_COUNT,
-        seeds,
+        fuzz_daily_seeds,
     ));
     steps.extend(shards(
         "mutants",
         "mutation testing of the core with cargo-mutants",
         MUTANT_SHARD_COUNT,
-        mutants,
+        test_generated_mutants,
     ));
     steps
 }
@@ -288,20 +293,20 @@ fn shards(
     })
 }
 
-fn firefox() -> TaskResult {
+fn test_in_firefox() -> TaskResult {
     playground::build()?;
     site::build_for_tests(Findings::Published)?;
     browser_tests::on_site(Firefox, "behavior")
 }
 
-fn webkit() -> TaskResult {
+fn test_in_webkit() -> TaskResult {
     serve::build()?;
     browser_tests::journeys(Webkit)
 }
 
 /// Fuzzes a shard of a million seeds. The range depends on the date, so each day covers new seeds
 /// and a rerun on the same day resumes.
-fn seeds(shard: Shard) -> TaskResult {
+fn fuzz_daily_seeds(shard: Shard) -> TaskResult {
     const SEEDS_PER_DAY: u64 = 1_000_000;
 
     let day = SystemTime::now()
@@ -315,77 +320,98 @@ fn seeds(shard: Shard) -> TaskResult {
     run_command(fuzz.arg("--json-lines").arg(results))
 }
 
-/// Runs a test in a release build, with an environment variable that makes it run longer. An empty
-/// `filter` selects all tests of the test program.
-fn run_extended_test(
-    package: &str,
-    test: &str,
-    filter: &str,
-    variable: (&str, &str),
-) -> TaskResult {
-    let (name, value) = variable;
-    println!("{name}={value}");
-
-    let mut command = cargo(&["test", "--release", "--package", package, "--test", test]);
-    run_command(command.args([filter, "--", "--nocapture"]).env(name, value))
+/// Tests that run longer if an environment variable says so.
+struct ExtendedTest<'a> {
+    package: &'a str,
+    /// The test program, as in `cargo test --test`.
+    program: &'a str,
+    /// Selects tests by name. If it is empty, all tests of the program run.
+    filter: &'a str,
+    variable: &'a str,
 }
 
-fn claims(shard: Shard) -> TaskResult {
-    // This test checks the text at every event of a run, so fewer runs suffice.
-    let seeds = shard.seeds(0, 2_500);
-    run_extended_test(
-        "raftworks-view",
-        "all",
-        "claims::words::every_word",
-        ("CLAIM_SEEDS", &seeds),
-    )?;
+impl ExtendedTest<'_> {
+    fn run_with(&self, value: &str) -> TaskResult {
+        println!("{}={value}", self.variable);
 
-    let seeds = shard.seeds(0, 100_000);
-    run_extended_test(
-        "raftworks-view",
-        "all",
-        "claims::every_statement",
-        ("CLAIM_SEEDS", &seeds),
-    )
+        let mut command = cargo(&["test", "--release", "--package", self.package]);
+        command.args(["--test", self.program, self.filter, "--", "--nocapture"]);
+        run_command(command.env(self.variable, value))
+    }
 }
 
-fn differential() -> TaskResult {
-    let seeds = ("DIFFERENTIAL_SEEDS", "20000");
-    run_extended_test("raftworks-check", "all", "differential::", seeds)
+fn test_claims(shard: Shard) -> TaskResult {
+    let statements = ExtendedTest {
+        package: "raftworks-view",
+        program: "all",
+        filter: "claims::every_statement",
+        variable: "CLAIM_SEEDS",
+    };
+    let words = ExtendedTest {
+        filter: "claims::words::every_word",
+        ..statements
+    };
+
+    // The words are checked at every event of a run, so fewer runs suffice.
+    words.run_with(&shard.seeds(0, 2_500))?;
+    statements.run_with(&shard.seeds(0, 100_000))
 }
 
-fn rules() -> TaskResult {
-    run_extended_test(
-        "raftworks-fuzz",
-        "all",
-        "rules::disabled_rules_never_cause_a_panic",
-        ("RULES_SEEDS", "500"),
-    )
+fn test_checkers_differentially() -> TaskResult {
+    let test = ExtendedTest {
+        package: "raftworks-check",
+        program: "all",
+        filter: "differential::",
+        variable: "DIFFERENTIAL_SEEDS",
+    };
+    test.run_with("20000")
 }
 
-fn stages(filter: &str) -> TaskResult {
+fn test_disabled_rules() -> TaskResult {
+    let test = ExtendedTest {
+        package: "raftworks-fuzz",
+        program: "all",
+        filter: "rules::disabled_rules_never_cause_a_panic",
+        variable: "RULES_SEEDS",
+    };
+    test.run_with("500")
+}
+
+fn test_stages(filter: &str) -> TaskResult {
     let mut command = cargo(&["test", "--release", "--package", "raftworks-stages"]);
     command.args(["--features", "quickjs", "--test", "all"]);
     run_command(command.args(["--", "--ignored", "--nocapture", filter]))
 }
 
-fn kills() -> TaskResult {
-    run_extended_test("store", "fault_injection", "", ("STORE_SECONDS", "600"))
+fn test_process_kills() -> TaskResult {
+    let test = ExtendedTest {
+        package: "store",
+        program: "fault_injection",
+        filter: "",
+        variable: "STORE_SECONDS",
+    };
+    test.run_with("600")
 }
 
-fn lab_claims() -> TaskResult {
-    run_extended_test("raftworks-labs", "claims", "", ("LAB_CLUSTERS", "0..200"))
+fn test_lab_claims() -> TaskResult {
+    let test = ExtendedTest {
+        package: "raftworks-labs",
+        program: "claims",
+        filter: "",
+        variable: "LAB_CLUSTERS",
+    };
+    test.run_with("0..200")
 }
 
-fn handwritten_mutants() -> TaskResult {
+fn test_subtle_mutants() -> TaskResult {
     mutants::handwritten(&["--subtle".to_owned()])
 }
 
-fn unseen_mutants() -> TaskResult {
+fn test_unseen_mutants() -> TaskResult {
     mutants::handwritten(&["--unseen".to_owned()])
 }
 
-fn mutants(shard: Shard) -> TaskResult {
+fn test_generated_mutants(shard: Shard) -> TaskResult {
     let output = target(format!("mutants-{}", shard.index));
     mutants::generated(&[
         format!("--shard={}/{}", shard.index, shard.count),

@@ -146,7 +146,7 @@ impl<S: Storage> Store<S> {
     /// Saves the text of the editor.
     pub(super) fn edit(&mut self, text: &str) {
         if discards_most(&self.source(), text) {
-            self.back_up();
+            self.queue_backup();
         }
 
         // A conflict happens while the user is typing, so its notice must outlast the next key.
@@ -160,7 +160,7 @@ impl<S: Storage> Store<S> {
     pub(super) fn replace(&mut self, source: &str, stage: Stage) {
         self.refresh();
         if *self.source() != *source {
-            self.displaced = self.back_up().map(Displaced::Replaced);
+            self.displaced = self.queue_backup().map(Displaced::Replaced);
             self.text = Some(source.into());
             self.synchronize();
         }
@@ -172,16 +172,9 @@ impl<S: Storage> Store<S> {
     pub(super) fn select_stage(&mut self, stage: Stage) {
         self.refresh();
 
-        self.text = self.text.take().map(|text| {
-            if is_starting_file(&text) {
-                stage.starting_file().into()
-            } else if stage > self.stage && !self.has_passed(stage) {
-                with_missing_stubs(&with_todos(&text, stage), stage).into()
-            } else {
-                with_missing_stubs(&text, stage).into()
-            }
-        });
-
+        if let Some(text) = &self.text {
+            self.text = Some(self.adapt_to_stage(text, stage));
+        }
         self.synchronize();
         self.set_stage(stage);
     }
@@ -200,6 +193,16 @@ impl<S: Storage> Store<S> {
         self.write(FAILURE_KEY, &self.last_failure);
     }
 
+    fn adapt_to_stage(&self, text: &str, stage: Stage) -> Rc<str> {
+        if is_starting_file(text) {
+            stage.starting_file().into()
+        } else if stage > self.stage && !self.has_passed(stage) {
+            with_missing_stubs(&with_todos(text, stage), stage).into()
+        } else {
+            with_missing_stubs(text, stage).into()
+        }
+    }
+
     fn set_stage(&mut self, stage: Stage) {
         self.stage = stage;
         self.write(STAGE_KEY, &stage);
@@ -207,6 +210,7 @@ impl<S: Storage> Store<S> {
 
     /// Makes the file and the stored file equal, unless that would lose either.
     fn synchronize(&mut self) {
+        // Overwriting the stored file could destroy the only copy of a queued backup's text.
         self.write_backups();
         if !self.unsaved_backups.is_empty() {
             return;
@@ -230,6 +234,7 @@ impl<S: Storage> Store<S> {
             let own = self.to_backup();
             let is_written = self.write_backup(&own);
             if !is_written {
+                // `stored` stays out of date, so that a later write sees the conflict again.
                 return;
             }
             self.displaced = Some(Displaced::Conflict(own));
@@ -260,7 +265,7 @@ impl<S: Storage> Store<S> {
     }
 
     /// Queues a backup of the file and returns it, unless the file contains no work of the user's.
-    fn back_up(&mut self) -> Option<Backup> {
+    fn queue_backup(&mut self) -> Option<Backup> {
         let backup = self.to_backup();
         if is_starting_file(&backup.source) || backup.source.trim().is_empty() {
             return None;
@@ -272,7 +277,6 @@ impl<S: Storage> Store<S> {
         Some(backup)
     }
 
-    /// Writes the queued backups. Those that the storage refuses are queued again.
     fn write_backups(&mut self) {
         for backup in std::mem::take(&mut self.unsaved_backups) {
             let is_written = self.write_backup(&backup);
@@ -301,7 +305,8 @@ impl<S: Storage> Store<S> {
         is_written
     }
 
-    /// Reads all backups. A damaged one is returned as it is, because it may still contain the code.
+    /// Reads all backups. A damaged one is returned as it is, because it may still contain the
+    /// code.
     fn read_backups(&self) -> Vec<Backup> {
         let parse = |source: String| {
             serde_json::from_str(&source).unwrap_or(Backup {
@@ -589,7 +594,8 @@ mod tests {
     }
 
     proptest! {
-        /// In each step, one of two tabs appends a unique line, or does something that might lose one.
+        /// In each step, one of two tabs appends a unique line, or does something that might lose
+        /// one.
         #[test]
         fn no_saved_line_is_ever_lost(
             steps in prop::collection::vec((0..2usize, 0..Action::TOTAL_WEIGHT), 0..30)

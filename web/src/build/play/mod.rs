@@ -1,7 +1,7 @@
 //! "Play with your cluster": Explore on the learner's code, which runs in a worker.
 //!
-//! [`raftworks_stages::play`] explains how its results reach the player, and decides what to request.
-//! This module connects that stream to the worker and the player.
+//! [`raftworks_stages::play`] explains how its results reach the player, and decides what to
+//! request. This module connects that stream to the worker and the player.
 //!
 //! - `parts`: the caption and the other parts of Explore that differ.
 
@@ -163,8 +163,6 @@ impl Play {
         }
     }
 
-    /// Moves from [`Phase::Unsent`] to [`Phase::Starting`], and returns the code to send. Does
-    /// nothing in a later phase.
     fn begin_starting(self: &Rc<Self>) -> Option<String> {
         let mut phase = self.phase.borrow_mut();
         let Phase::Unsent(source) = &mut *phase else {

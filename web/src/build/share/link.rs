@@ -1,8 +1,8 @@
 //! Encodes and decodes links with code: `#tab=build&code=…&trial=4&faults=…&stage=3`.
 //!
-//! Links are untrusted. Their length is checked before decoding, and decompression stops at the size
-//! of the largest file. The code comes first and has a checksum, and the required stage comes last,
-//! so a truncated link is always refused.
+//! Links are untrusted. Their length is checked before decoding, and decompression stops at the
+//! size of the largest file. The code comes first and has a checksum, and the required stage comes
+//! last, so a truncated link is always refused.
 
 use std::rc::Rc;
 

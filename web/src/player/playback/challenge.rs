@@ -48,8 +48,8 @@ impl Playback {
         progress.is_some_and(|progress| progress.is_demonstration)
     }
 
-    /// Shows the solution's next move if it is the next event. Otherwise plays up to that move or to
-    /// `change`, the time of the cluster's next change, whichever comes first.
+    /// Shows the solution's next move if it is the next event. Otherwise plays up to that move or
+    /// to `change`, the time of the cluster's next change, whichever comes first.
     pub(super) fn step_through_solution(&mut self, change: Time) {
         let mut actions = self.run.actions().iter();
         let next = actions.find(|next| next.number >= self.run.moment() && next.time <= change);

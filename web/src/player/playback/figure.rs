@@ -1,7 +1,8 @@
 //! Plays a [`Figure`]: an embed whose button moves a scenario from one step to the next.
 //!
-//! While a figure waits at a step, it may *idle*: the script is stopped, and a stretch of heartbeats
-//! plays in a loop. Pressing the button returns to the scripted run, so waiting changes no outcome.
+//! While a figure waits at a step, it may *idle*: the script is stopped, and a stretch of
+//! heartbeats plays in a loop. Pressing the button returns to the scripted run, so waiting changes
+//! no outcome.
 
 use std::rc::Rc;
 

@@ -47,7 +47,6 @@ impl Playback {
             return self.replace(linked, step);
         }
 
-        // The link has this scenario and seed, so keep the branches, which loading would discard.
         let tree = self.tree.clone();
         if self.run.actions() == link.actions {
             // It is the same run, so its redo stack still applies.

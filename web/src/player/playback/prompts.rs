@@ -110,7 +110,6 @@ impl Playback {
         self.prompts.waits_at_invitations() && self.run.world().invitation().is_some()
     }
 
-    /// Returns the question of the current caption, unless it has been answered.
     pub(super) fn open_question(&self) -> Option<Arc<QuizQuestion>> {
         let caption = self.run.world().caption()?;
         caption

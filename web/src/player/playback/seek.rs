@@ -58,8 +58,8 @@ impl Playback {
         let clip = self.clip();
         let end_us = clip.end_us.unwrap_or(u64::MAX);
         let target = match target {
-            // Time 0 is left out: in a run without a clip, seeking there includes the events at that
-            // time, whereas `seek_start` stops before them.
+            // Time 0 is left out: in a run without a clip, seeking there includes the events at
+            // that time, whereas `seek_start` stops before them.
             Position::Time(time_us @ 1..) if time_us <= clip.start_us => return self.seek_start(),
             Position::Time(time_us) => Position::Time(time_us.min(end_us)),
             Position::Moment(_) => target,

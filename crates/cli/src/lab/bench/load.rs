@@ -49,7 +49,6 @@ impl PrintableReport for LoadReport {
         records
     }
 
-    /// Fails if nothing was measured, or if no rate was below the knee, where the cluster saturates.
     fn verdict(&self) -> Option<ReportVerdict> {
         match (self.failure, self.last_below_knee()) {
             (Some(reason), _) => Some(nothing_measured(reason)),

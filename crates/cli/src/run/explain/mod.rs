@@ -163,14 +163,12 @@ impl Explanation {
     }
 }
 
-/// The broken assumptions and the steps that led to a violation.
 #[derive(Default)]
 struct Causes {
     assumptions: Vec<String>,
     steps: Vec<Step>,
 }
 
-/// Returns `None` if `run` has no violation, or if no counterexample is found for it.
 fn causes_of_first_violation(run: &Run) -> Option<Causes> {
     let first = run.world().violations().first()?;
 

@@ -66,10 +66,9 @@ impl Detection {
     }
 }
 
-/// Fuzzes the named mutants, or all of them if `names` is empty. With `list`, only prints them.
+/// Checks the named mutants, or all of them if `names` is empty. With `list`, only prints them.
 ///
-/// Fails if a mutant goes undetected. Of the unseen mutants, only [`REQUIRED_PERCENT`] must be
-/// detected.
+/// The fuzzer must detect every subtle mutant, but only [`REQUIRED_PERCENT`] of the unseen ones.
 pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
     let all: &[HandwrittenMutant] = match suite {
         Suite::Subtle => &MUTANTS,
@@ -103,7 +102,6 @@ pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
     }
 }
 
-/// Returns the named mutants with their IDs, or all of them if `names` is empty.
 fn select<'a>(
     all: &'a [HandwrittenMutant],
     names: &[String],

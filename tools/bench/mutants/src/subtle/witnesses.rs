@@ -86,7 +86,6 @@ fn build_test_program(folder: &Path) -> Outcome<PathBuf> {
         .ok_or_else(|| "the witnesses do not compile with these mutants".to_owned())
 }
 
-/// Returns the program that one of Cargo's JSON messages announces, if any.
 fn executable(line: &str) -> Option<PathBuf> {
     let message: Value = serde_json::from_str(line).ok()?;
     message["executable"].as_str().map(PathBuf::from)

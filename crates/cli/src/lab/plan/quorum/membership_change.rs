@@ -34,7 +34,6 @@ struct PlanStep {
     is_joint: bool,
 }
 
-/// Prints both plans. If the servers in `--down` make the change impossible, prints why.
 pub(super) fn run(
     from: &Members,
     to: &[ServerId],

@@ -148,7 +148,6 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     conclude(arguments.json, &report, &text, has_quorum, summary)
 }
 
-/// Checks that `--site` and `--down` name only servers in `--voters` or `--to`.
 fn check_servers(arguments: &QuorumArguments) -> Result<(), String> {
     let lists = [Some(&arguments.voters), arguments.to.as_ref()];
     let check = |option: &str, ids: &[ServerId]| {

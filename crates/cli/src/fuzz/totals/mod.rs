@@ -1,0 +1,179 @@
+//! Adds up the records of a search, which may come from several result files.
+
+mod text;
+
+use std::collections::BTreeMap;
+
+use raftworks_fuzz::Verdict;
+use raftworks_harness::{SeedQuota, Tally};
+use serde_json::{Value, json};
+
+use super::failure::FuzzFailure;
+use super::result_file::{FuzzRecord, FuzzSetup};
+use super::run_seed::FuzzSource;
+use super::seeds::SeedRange;
+use crate::diagnostic::with_help;
+
+const SAME_SETUP_HELP: &str =
+    "use the same scenario, options and Raftworks version for every range";
+
+/// The sum of records that have the same setup and disjoint seeds.
+#[derive(Default)]
+pub(crate) struct FuzzTotals {
+    /// The setup that the records share, or `None` before the first record.
+    setup: Option<FuzzSetup>,
+    /// Sorted by seeds.
+    records: Vec<RecordId>,
+    pub(crate) events: u64,
+    digest: u64,
+    coverage: BTreeMap<String, u64>,
+    pub(crate) tally: Tally,
+    /// Sorted by seed.
+    pub(crate) failures: Vec<FuzzFailure>,
+    /// The number of duplicate records that were ignored.
+    pub(crate) duplicates: u64,
+}
+
+/// The parts of a record by which a duplicate is recognized.
+#[derive(PartialEq, Eq)]
+struct RecordId {
+    seeds: SeedRange,
+    digest: u64,
+}
+
+impl FuzzTotals {
+    /// Adds a record from the file `name`. An exact duplicate is ignored; any other overlap is
+    /// an error.
+    pub(crate) fn add(&mut self, record: &FuzzRecord, name: &str) -> Result<(), String> {
+        let expected = self.setup.get_or_insert_with(|| record.setup.clone());
+        if *expected != record.setup {
+            let FuzzRecord { seeds, setup, .. } = record;
+            let problem =
+                format!("{name}: cannot merge seeds {seeds} of {setup} with results of {expected}");
+            return Err(with_help(&problem, SAME_SETUP_HELP));
+        }
+
+        let id = RecordId {
+            seeds: record.seeds,
+            digest: record.digest,
+        };
+        let index = self.records.partition_point(|other| other.seeds < id.seeds);
+        if self.records.get(index) == Some(&id) {
+            self.duplicates += 1;
+            return Ok(());
+        }
+
+        // The records are sorted and disjoint, so checking the two neighbors is enough.
+        let before = self.records[..index].last();
+        let after = self.records.get(index);
+        for RecordId { seeds: other, .. } in before.into_iter().chain(after) {
+            if other.from < record.seeds.to && record.seeds.from < other.to {
+                return Err(format!(
+                    "{name}: seeds {} overlap with {other}",
+                    record.seeds
+                ));
+            }
+        }
+
+        self.records.insert(index, id);
+        self.events += record.events;
+        self.digest = self.digest.wrapping_add(record.digest);
+        merge_counts(&mut self.coverage, &record.coverage);
+        self.tally.merge(&record.tally);
+        self.failures.extend(record.failures.iter().cloned());
+        self.failures.sort_by_key(|failure| failure.seed);
+        Ok(())
+    }
+
+    /// Checks that the records come from `source` and from this version of the simulator.
+    pub(crate) fn check_source(&self, source: &FuzzSource) -> Result<(), String> {
+        let current = FuzzSetup::of(source);
+        match &self.setup {
+            Some(saved) if *saved != current => {
+                let problem = format!("cannot resume {current} from results of {saved}");
+                Err(with_help(&problem, SAME_SETUP_HELP))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the number of seeds that have results.
+    pub(crate) fn seeds(&self) -> u64 {
+        self.tally.seeds
+    }
+
+    /// Returns the sorted ranges that have results.
+    pub(crate) fn ranges(&self) -> Vec<SeedRange> {
+        self.records.iter().map(|record| record.seeds).collect()
+    }
+
+    /// Returns the smallest range that contains every record.
+    pub(crate) fn span(&self) -> Option<SeedRange> {
+        let from = self.records.first()?.seeds.from;
+        let to = self.records.iter().map(|record| record.seeds.to).max()?;
+        Some(SeedRange { from, to })
+    }
+
+    /// Warns if the totals include seeds outside `range`, which `--seeds` selected.
+    pub(crate) fn warn_of_seeds_outside(&self, range: SeedRange) {
+        if let Some(span) = self.span()
+            && (span.from < range.from || span.to > range.to)
+        {
+            crate::output::warning(&format!(
+                "the totals cover all results in {span}, including those outside --seeds {range}"
+            ));
+        }
+    }
+
+    /// Returns the quota of a search that needs a result for every seed in `range`.
+    pub(crate) fn quota(&self, range: SeedRange) -> SeedQuota {
+        SeedQuota {
+            minimum: range.count(),
+            missing: self.missing(range).into_iter().map(SeedRange::count).sum(),
+        }
+    }
+
+    /// Returns the parts of `range` that have no results.
+    pub(crate) fn missing(&self, range: SeedRange) -> Vec<SeedRange> {
+        range.without(&self.ranges())
+    }
+
+    pub(crate) fn to_json(&self, range: SeedRange, quota: SeedQuota, coverage: bool) -> Value {
+        let gaps: Vec<Value> = self
+            .missing(range)
+            .iter()
+            .map(|gap| json!([gap.from, gap.to]))
+            .collect();
+        let verdict = self.tally.verdict(quota);
+
+        let mut value = json!(self.tally);
+        value["source"] = json!(self.setup.as_ref().map(|setup| &setup.source));
+        value["engine"] = json!(self.setup.as_ref().map(|setup| &setup.engine));
+        value["from"] = json!(range.from);
+        value["to"] = json!(range.to);
+        value["missing"] = json!(gaps);
+        value["duplicates"] = json!(self.duplicates);
+        value["events"] = json!(self.events);
+        value["digest"] = json!(format!("{:016x}", self.digest));
+        value["failures"] = json!(self.failures);
+
+        // The tally stores each missed check with the number of seeds from which it is worth
+        // reporting. That total is now final, so keep just the names that reach it.
+        value["never_checked"] = json!(self.tally.never_checked.names(self.seeds()));
+        value["checks_off"] = json!(self.tally.checks_off.names(self.seeds()));
+
+        value["ok"] = json!(verdict == Verdict::Passed);
+        value["verdict"] = json!(verdict.key());
+        value["summary"] = json!(self.tally.summary(quota));
+        if coverage {
+            value["coverage"] = json!(self.coverage);
+        }
+        value
+    }
+}
+
+fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
+    for (name, count) in more {
+        *sum.entry(name.clone()).or_default() += count;
+    }
+}

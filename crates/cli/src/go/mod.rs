@@ -1,0 +1,198 @@
+//! `raftworks go`: builds Go code for virtual time, and fuzzes it or runs its tests.
+
+mod test_runner;
+
+use std::path::{Path, PathBuf};
+
+use clap::{ArgAction, Args, ValueEnum};
+use indicatif::ProgressBar;
+use raftworks_go::{LabOptions, Package, Program, Toolchain};
+use raftworks_harness::wrap;
+pub(crate) use test_runner::{TestArguments, test};
+
+use crate::input::io_error;
+use crate::output::{SUCCESS, print_data, status, warning};
+use crate::program::shell_quote;
+
+const PACKAGE_HELP: &str = "Directory of the lab's Raft package, or of an adapter";
+
+#[derive(Args, Clone)]
+#[command(next_help_heading = "Testing a lab")]
+struct LabArguments {
+    /// Last part of the lab that is finished [default: detected]
+    #[arg(long, value_enum, ignore_case = true)]
+    part: Option<Part>,
+    /// Name a private field, an RPC or its field, e.g. log=entries (repeatable)
+    #[arg(long = "field", value_name = "ROLE=NAME", value_parser = parse_field)]
+    fields: Vec<String>,
+    /// Read no private fields, which leaves fewer properties to check
+    #[arg(long, conflicts_with = "fields")]
+    public_api: bool,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Part {
+    /// Leader election
+    A,
+    /// Log replication
+    B,
+    /// Persistence
+    C,
+    /// Snapshots
+    D,
+}
+
+impl Part {
+    fn number(self) -> u8 {
+        match self {
+            Part::A => 1,
+            Part::B => 2,
+            Part::C => 3,
+            Part::D => 4,
+        }
+    }
+}
+
+fn parse_field(text: &str) -> Result<String, String> {
+    let is_name = |name: &str| {
+        !name.is_empty()
+            && name
+                .chars()
+                .all(|c| c.is_alphanumeric() || "._:-".contains(c))
+    };
+    match text.split_once('=') {
+        // The role is checked later, by the Go code that drives the lab.
+        Some((role, name)) if is_name(role) && is_name(name) => Ok(text.to_owned()),
+        _ => Err("expected ROLE=NAME, such as log=entries".to_owned()),
+    }
+}
+
+impl LabArguments {
+    fn options(&self) -> LabOptions {
+        LabOptions {
+            parts: self.part.map(Part::number),
+            fields: self.fields.clone(),
+            public_api: self.public_api,
+        }
+    }
+
+    /// Returns shell code that builds the program again, so that it has the user's latest edits.
+    fn shell_code(&self, package: &Path) -> String {
+        let mut words = vec![shell_quote(package.display().to_string())];
+        if let Some(part) = self.part.and_then(|part| part.to_possible_value()) {
+            words.push(format!("--part {}", part.get_name()));
+        }
+        for field in &self.fields {
+            words.push(format!("--field {field}"));
+        }
+        if self.public_api {
+            words.push("--public-api".to_owned());
+        }
+        format!("\"$(raftworks go build {})\"", words.join(" "))
+    }
+}
+
+/// The arguments of `raftworks fuzz`, with a package in place of the program.
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    mut_arg("command", |arg| arg
+        .last(false)
+        .required(true)
+        .num_args(1)
+        .action(ArgAction::Set)
+        .value_name("PACKAGE")
+        .help(PACKAGE_HELP)
+        .help_heading(None)),
+    mut_arg("file", |arg| arg.long("scenario")),
+    mut_arg("profile", |arg| arg.hide(true)),
+    mut_arg("rules_off", |arg| arg.hide(true)),
+    mut_arg("protection", |arg| arg.hide(true)),
+)]
+pub(crate) struct FuzzArguments {
+    #[command(flatten)]
+    fuzz: crate::fuzz::FuzzArguments,
+    #[command(flatten)]
+    lab: LabArguments,
+}
+
+#[derive(Args)]
+pub(crate) struct BuildArguments {
+    #[arg(help = PACKAGE_HELP)]
+    package: PathBuf,
+    /// Copy the program to this file [default: print its path in Go's build cache]
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    #[command(flatten)]
+    lab: LabArguments,
+}
+
+pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
+    // For this command, clap stores the required PACKAGE as the only word of `command`.
+    let package = PathBuf::from(&arguments.fuzz.program.command[0]);
+    let mut result = fuzz_package(&package, &mut arguments);
+
+    // A lab whose log cannot be read can still be tested, with fewer checks.
+    if let Err(error) = &result
+        && let Some(reason) = raftworks_go::unreadable_log(error)
+    {
+        warning(reason);
+        arguments.lab.fields.push("log=none".to_owned());
+        result = fuzz_package(&package, &mut arguments);
+    }
+    result.map_err(raftworks_go::with_advice)
+}
+
+fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, String> {
+    let program = build_program(package, &arguments.lab)?;
+    let description = program.describe()?;
+    wrap(&description.text).lines().for_each(status);
+
+    arguments.fuzz.program.has_unchecked_rpcs = description.has_unchecked_rpcs;
+    arguments.fuzz.program.command = vec![program.path().into()];
+    arguments.fuzz.program.shell_code = Some(arguments.lab.shell_code(package));
+    arguments.fuzz.program.is_lab = program.is_lab();
+    crate::fuzz::run(&arguments.fuzz)
+}
+
+pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
+    let program = build_program(&arguments.package, &arguments.lab)?;
+
+    // `describe` checks the names in `--field`. A wrong name would otherwise show only when the
+    // program runs.
+    if !arguments.lab.fields.is_empty() {
+        program.describe()?;
+    }
+
+    match &arguments.output {
+        Some(path) => {
+            std::fs::copy(program.path(), path).map_err(|error| io_error("write", path, &error))?;
+        }
+        None => print_data(&format!("{}\n", program.path().display()))?,
+    }
+    Ok(SUCCESS)
+}
+
+fn build_program(directory: &Path, lab: &LabArguments) -> Result<Program, String> {
+    with_package(directory, |package, on_compile| {
+        package.build_program(&lab.options(), on_compile)
+    })
+}
+
+/// Finds the package, and calls `build` with a function that shows what is being compiled.
+fn with_package<T>(
+    directory: &Path,
+    build: impl FnOnce(&Package, &mut dyn FnMut(&str)) -> Result<T, String>,
+) -> Result<T, String> {
+    let package = Package::find(Toolchain::find(directory, &mut status)?, directory)?;
+
+    let spinner = ProgressBar::new_spinner();
+    let result = build(&package, &mut |name| {
+        if name == "runtime" {
+            spinner.suspend(|| status("Compiling Go's standard library for virtual time, once."));
+        }
+        spinner.set_message(format!("compiling {name}"));
+    });
+    spinner.finish_and_clear();
+    result
+}

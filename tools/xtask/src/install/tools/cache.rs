@@ -1,0 +1,154 @@
+//! Installs Rust programs, npm packages and Python packages into a cache.
+//!
+//! The cache is `~/.cache/raftworks` by default, so a second clone of the repository can reuse it.
+
+use std::path::{Path, PathBuf};
+
+use crate::TaskResult;
+use crate::install::pinned::PinnedTool;
+use crate::install::prerequisites::{Prerequisite::PythonVenv, require};
+use crate::install::trunk;
+use crate::process::{cargo, command, npm_install, output, run};
+
+pub(super) fn cache_dir() -> TaskResult<PathBuf> {
+    let base = std::env::var_os("XDG_CACHE_HOME")
+        .filter(|base| !base.is_empty())
+        .map(PathBuf::from)
+        .or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache")))
+        .ok_or("cannot find a cache directory for tools; set XDG_CACHE_HOME")?;
+    Ok(base.join("raftworks"))
+}
+
+/// Installs a tool of the quick start unless it is cached, preferring a prebuilt binary. Returns its
+/// `bin` directory.
+pub(super) fn install_pinned(tool: &PinnedTool) -> TaskResult<PathBuf> {
+    let build = |root: &Path| tool.build(&root.join("bin"));
+    install(
+        tool.package,
+        tool.version()?,
+        tool.programs,
+        tool.reason,
+        build,
+    )
+}
+
+/// Installs any other Rust program in the same way, but builds it with `cargo install`.
+pub(crate) fn install_crate(
+    name: &str,
+    version: &str,
+    program: &str,
+    reason: &str,
+    options: &[&str],
+) -> TaskResult<PathBuf> {
+    let build = |root: &Path| {
+        let mut install = cargo(&["install", name, "--version", version, "--debug", "--root"]);
+        install.arg(root).args(options);
+        // An unoptimized build takes half the time, and these tools do little work of their own.
+        install.env("CARGO_PROFILE_DEV_DEBUG", "0");
+        install.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
+        run(&mut install)
+    };
+    install(name, version, &[program], reason, build)
+}
+
+/// Returns the cached `bin` directory with these programs. If one is missing, downloads the
+/// package, or else calls `build` with the parent of that directory.
+fn install(
+    name: &str,
+    version: &str,
+    programs: &[&str],
+    reason: &str,
+    build: impl FnOnce(&Path) -> TaskResult,
+) -> TaskResult<PathBuf> {
+    let root = cache_dir()?.join(format!("{name}-{version}"));
+    let folder = root.join("bin");
+    let is_installed = || {
+        programs
+            .iter()
+            .all(|program| folder.join(program).is_file())
+    };
+    if is_installed() {
+        return Ok(folder);
+    }
+
+    // A prebuilt package need not contain all the programs.
+    let is_fetched = fetch_prebuilt(name, version, reason, &root);
+    if is_fetched && is_installed() {
+        return Ok(folder);
+    }
+
+    println!("Installing {name} {version}: {reason}. This one-time build takes a few minutes.");
+    build(&root).map_err(|error| format!("{error}\nfailed to install {name} {version}"))?;
+    Ok(folder)
+}
+
+/// Tries to install a prebuilt binary from the official release, conda-forge or cargo-binstall.
+/// Returns whether it succeeded.
+pub(super) fn fetch_prebuilt(name: &str, version: &str, reason: &str, root: &Path) -> bool {
+    // The official release comes first, because we know its checksum.
+    if trunk::fetch(name, version, &root.join("bin")) {
+        println!("Downloaded the official release of {name} {version}: {reason}.");
+        return true;
+    }
+
+    let mut micromamba = command("micromamba");
+    micromamba.args(["create", "--yes", "--channel", "conda-forge", "--prefix"]);
+    micromamba.arg(root).arg(format!("{name}={version}"));
+    if output(&mut micromamba).is_some() {
+        println!("Downloaded {name} {version}: {reason}.");
+        return true;
+    }
+
+    if output(&mut cargo(&["binstall", "-V"])).is_some() {
+        println!("Downloading {name} {version}: {reason}.");
+        let mut binstall = cargo(&["binstall", "--no-confirm", "--version", version]);
+        // Otherwise it falls back to `cargo install`, with the newest dependencies of the day.
+        binstall.arg("--disable-strategies=compile");
+        return run(binstall.arg("--root").arg(root).arg(name)).is_ok();
+    }
+    false
+}
+
+/// Installs an npm package unless it is cached, and returns the `node_modules` directory. Returns
+/// `None` if npm is missing or fails.
+pub(crate) fn npm_package(name: &str, version: &str, reason: &str) -> Option<PathBuf> {
+    let root = cache_dir().ok()?.join(format!("{name}-{version}"));
+    let folder = root.join("node_modules");
+    if folder.join(name).is_dir() {
+        return Some(folder);
+    }
+
+    output(command("npm").arg("--version"))?;
+    println!("Installing {name} {version}: {reason}.");
+
+    let mut npm = npm_install("install");
+    npm.arg("--prefix").arg(&root);
+    npm.arg(format!("{name}@{version}"));
+    if let Err(error) = run(&mut npm) {
+        println!("{error}");
+        return None;
+    }
+    Some(folder)
+}
+
+/// Installs Python packages into a cached virtual environment, and returns its `bin` directory.
+pub(crate) fn python(packages: &[&str], reason: &str) -> TaskResult<PathBuf> {
+    let name = packages.join("-").replace("==", "-");
+    let root = cache_dir()?.join(format!("python-{name}"));
+    let folder = root.join("bin");
+
+    // This marker is written last, so that an interrupted installation is repeated.
+    let done = root.join("done");
+    if done.is_file() {
+        return Ok(folder);
+    }
+
+    println!("Installing {}: {reason}.", packages.join(", "));
+    require(&[PythonVenv])?;
+    run(command("python3").args(["-m", "venv"]).arg(&root))?;
+    run(command(folder.join("python"))
+        .args(["-m", "pip", "install", "--quiet"])
+        .args(packages))?;
+    std::fs::write(&done, "").map_err(|error| error.to_string())?;
+    Ok(folder)
+}

@@ -1,0 +1,187 @@
+//! The layout of the full playground: the header, the current tab and any open dialog.
+
+mod run_layout;
+
+use std::rc::Rc;
+
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{MainView, Tab, UiChange};
+use raftworks_view::recording::RecordedRun;
+use raftworks_view::selection::Selection;
+use run_layout::{RunKind, RunLayout};
+use yew::prelude::*;
+
+use super::shortcuts::use_shortcuts;
+use super::url_sync::use_url_sync;
+use crate::components::file_drop::use_dropped_file;
+use crate::components::header::header;
+use crate::components::menu::use_menu_dismissal;
+use crate::components::{UiContext, use_player, use_view_model};
+use crate::player::UpdateRate;
+use crate::tabs::counterexample::use_failure;
+use crate::tabs::lazy::{Failures, Labs, Panels, use_dialogs, use_lazy};
+use crate::tabs::lazy_build;
+
+/// Layout of the full playground.
+#[component]
+pub(super) fn Playground(ui: &UiContext) -> Html {
+    let UiContext { state, player, .. } = ui;
+
+    use_shortcuts(ui);
+    use_menu_dismissal();
+    use_follow_player_tab(ui);
+    use_message_deselection(ui);
+    let is_recording = use_recording(ui);
+    let dropped = use_dropped_file();
+    use_url_sync(ui);
+
+    let kind = *use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, run, _| RunKind::of(player, run),
+    );
+    let is_challenge = kind == RunKind::Challenge;
+
+    let failures = use_failures_module(ui, is_recording, is_challenge);
+    let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
+    let labs = use_lazy::<Labs>(ui, state.tab.belongs_to(Tab::Labs));
+    let dialogs = use_dialogs(ui, state.dialog.is_some() || dropped.is_some());
+
+    let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
+    // The sequence diagram is downloaded with the panels.
+    let shows_sequence = state.main_view == MainView::Sequence;
+    let panels = use_lazy::<Panels>(ui, shows_panels || shows_sequence);
+
+    let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
+    let class = classes!(
+        "player",
+        if is_recording {
+            "recording"
+        } else {
+            state.tab.key()
+        },
+        is_challenge.then_some("challenge"),
+        (kind == RunKind::WithoutTerms).then_some("hides-timeline"),
+        state.is_presenting.then_some("presenting"),
+    );
+    // State classes that the styles of several components depend on.
+    let page_class = classes!(
+        "page",
+        state.is_presenting.then_some("is-presenting"),
+        is_introduction.then_some("is-introduction"),
+        failure.is_displayed(state.tab).then_some("is-broken"),
+    );
+
+    let layout = RunLayout {
+        ui,
+        kind,
+        is_introduction,
+        panels,
+        failures,
+        failure,
+    };
+    html! {
+        <div class={page_class}>
+            if !state.is_presenting {
+                { header(ui) }
+            }
+            <div class="viewport">
+                if state.tab == Tab::Build {
+                    <main {class}>{ lazy_build::render(ui) }</main>
+                } else if state.tab.belongs_to(Tab::Labs) {
+                    <main class="lab-view">{ labs.map(|labs| (labs.render)(ui)) }</main>
+                } else {
+                    <main {class}>{ layout.render() }</main>
+                }
+            </div>
+            if let Some(dialogs) = dialogs {
+                { (dialogs.render)(ui, dropped) }
+            }
+        </div>
+    }
+}
+
+/// Returns the module that explains failed runs, which is downloaded once there may be one. Build
+/// and challenges explain their own outcomes, and do without it.
+#[hook]
+fn use_failures_module(ui: &UiContext, is_recording: bool, is_challenge: bool) -> Option<Failures> {
+    let may_fail = use_player(&ui.player, |_, run, _| {
+        let world = run.latest();
+        !world.violations().is_empty() || !world.ever_disabled_rules().is_empty()
+    });
+
+    let applies = ui.state.tab != Tab::Build && !is_challenge;
+    let is_needed = *may_fail || is_recording || ui.state.tab == Tab::BreakIt;
+    let failures = use_lazy::<Failures>(ui, applies && is_needed);
+    failures.filter(|_| applies)
+}
+
+/// Shows the tab in which the player has opened a run, whether that came from a link, a file, the
+/// editor or the JavaScript API.
+#[hook]
+fn use_follow_player_tab(ui: &UiContext) {
+    let player = &ui.player;
+    let tab = use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, _, _| player.tab(),
+    );
+
+    let ui = ui.clone();
+    use_effect_with(*tab, move |&tab| {
+        if !ui.state.tab.belongs_to(tab) {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
+            // The dialog that opened the run may still have something to report.
+            if let Some(dialog) = ui.state.dialog {
+                ui.run.emit(UiCommand::Ui(UiChange::OpenDialog(dialog)));
+            }
+        }
+    });
+}
+
+/// Deselects a message when another run opens, in which its ID means something else.
+#[hook]
+fn use_message_deselection(ui: &UiContext) {
+    let loads = use_player(&ui.player, |player, _, _| {
+        player.read(|playback| playback.loads)
+    });
+    let ui = ui.clone();
+    use_effect_with(*loads, move |_| {
+        if let Selection::Message(_) = ui.state.selection {
+            ui.select_callback().emit(Selection::Nothing);
+        }
+    });
+}
+
+/// A recording that equals only itself, so that opening the same file again counts as a change.
+struct ShownRecording(Rc<RecordedRun>);
+
+impl PartialEq for ShownRecording {
+    fn eq(&self, other: &ShownRecording) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Returns whether the player shows a recording, and resets the UI state when that changes or
+/// another recording opens.
+#[hook]
+fn use_recording(ui: &UiContext) -> bool {
+    let shown = use_view_model(
+        &ui.player,
+        UpdateRate::EveryFrame,
+        ui.player.clone(),
+        |player, _, _| player.recording().map(ShownRecording),
+    );
+
+    let ui = ui.clone();
+    use_effect_with(Rc::clone(&shown), move |shown| {
+        if shown.is_some() || ui.state.is_recording {
+            let change = UiChange::ShowRecording(shown.is_some());
+            ui.run.emit(UiCommand::Ui(change));
+        }
+    });
+
+    shown.is_some()
+}

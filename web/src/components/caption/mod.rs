@@ -1,0 +1,247 @@
+//! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
+//! caption that explains what is happening, and any quiz question or notice for the user.
+
+mod text;
+mod title_bar;
+
+use raftworks_scenario::Run;
+use raftworks_view::app::embedding::EmbedControls;
+use raftworks_view::app::header::{self, HeaderView};
+use raftworks_view::app::state::{AppState, Tab};
+use raftworks_view::explain::narration::{Audience, CaptionSource, Narration, narration};
+use raftworks_view::{i18n, t};
+pub use text::{cue_line, emphasized, headline, prose, with_cells};
+use yew::prelude::*;
+
+use super::icons::{Icon, icon};
+use super::quiz_question::use_question;
+use super::step_controls::StepControls;
+use super::{UiContext, use_free_play, use_view_model};
+use crate::player::{Playback, Player, Playhead, UpdateRate};
+
+/// Properties of [`CaptionPane`].
+#[derive(Properties, PartialEq)]
+pub struct CaptionPaneProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// Content that replaces the caption and its question.
+    #[prop_or_default]
+    pub replacement: Option<Html>,
+    /// Content between the caption and its cue.
+    #[prop_or_default]
+    pub after: Option<Html>,
+    /// Content at the end of the text.
+    #[prop_or_default]
+    pub children: Html,
+    /// Buttons that stay in place while the text scrolls.
+    #[prop_or_default]
+    pub footer: Option<Html>,
+}
+
+/// The caption pane.
+#[component]
+pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
+    let ui = &props.ui;
+    let player = &ui.player;
+    let audience = audience_of(&ui.state);
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        (player.clone(), audience),
+        |(player, audience), run, playhead| caption_view(player, *audience, run, playhead),
+    );
+    let question = use_question(player);
+    let has_history = use_free_play(ui);
+
+    let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
+    use_self_pacing(player, is_self_paced);
+    let text_ref = use_scroll_reset(&view.narration.headline);
+    let timing = if is_self_paced && view.narration.source == CaptionSource::Scenario {
+        view.timing
+    } else {
+        CaptionTiming::Current
+    };
+
+    let is_chapter = ui.state.tab == Tab::Learn;
+    let embedding = ui.state.embedding.as_ref();
+    let has_controls = embedding.is_none_or(|embedding| embedding.controls != EmbedControls::None);
+    let has_steps = !has_history && props.replacement.is_none();
+
+    // Keyboard users must be able to scroll a long caption.
+    let can_scroll = ui.is_sandbox()
+        || props.footer.is_some()
+        || (is_self_paced && audience != Audience::Explorer);
+    let tabindex = can_scroll.then_some("0");
+
+    html! {
+        <section class="narration" aria-label={t!("player-caption")}>
+            if !ui.state.is_presenting {
+                { title_bar::render(ui, &view.header, view.scenario_key) }
+            }
+            <div ref={text_ref} class="narration-text" data-part={timing.part()} {tabindex}>
+                if let Some(replacement) = &props.replacement {
+                    { replacement.clone() }
+                } else {
+                    { live_region(&view.narration, has_history, props.after.clone()) }
+                    if let CaptionTiming::Earlier { time_us } = timing {
+                        <p class="earlier" data-part="earlier">
+                            { t!("player-earlier-caption", time = i18n::time(time_us)) }
+                        </p>
+                    }
+                    { question }
+                }
+                { notices(player, view.notice.as_deref(), view.abort_reason.as_deref()) }
+                { props.children.clone() }
+            </div>
+            { props.footer.clone() }
+            if has_controls && has_steps {
+                <StepControls ui={ui.clone()} {is_self_paced} {is_chapter} />
+            }
+        </section>
+    }
+}
+
+#[derive(PartialEq)]
+struct CaptionView {
+    narration: Narration,
+    timing: CaptionTiming,
+    header: HeaderView,
+    scenario_key: Option<&'static str>,
+    notice: Option<String>,
+    abort_reason: Option<String>,
+}
+
+fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhead) -> CaptionView {
+    // While a step is replayed, the caption at its end stays on screen.
+    let replayed = player.read(Playback::replayed_run);
+    let narrated = replayed.as_deref().unwrap_or(run);
+
+    // An explorer sees the last event while stepping. At a caption that a link points to, and while
+    // a step plays, the scenario's caption should take precedence, as it does for a guest.
+    let is_guided =
+        |playback: &Playback| playback.is_at_linked_caption() || playback.is_within_step();
+    let audience = if audience == Audience::Explorer && player.read(is_guided) {
+        Audience::Guest
+    } else {
+        audience
+    };
+
+    CaptionView {
+        narration: narration(narrated, playhead, audience),
+        timing: caption_timing(player, narrated, playhead),
+        header: header::header(run),
+        scenario_key: player.scenario_key(),
+        notice: player.notice(),
+        abort_reason: run.world().abort_reason().map(ToString::to_string),
+    }
+}
+
+fn audience_of(state: &AppState) -> Audience {
+    if state.is_embed() {
+        Audience::Guest
+    } else if state.tab == Tab::Learn {
+        Audience::Learner
+    } else {
+        Audience::Explorer
+    }
+}
+
+/// Tells the player whether to pause at every caption, for as long as the component is mounted.
+#[hook]
+fn use_self_pacing(player: &Player, is_self_paced: bool) {
+    let key = (player.clone(), is_self_paced);
+    use_effect_with(key, |(player, is_self_paced)| {
+        player.set_self_paced(*is_self_paced);
+        let player = player.clone();
+        move || player.set_self_paced(false)
+    });
+}
+
+#[hook]
+fn use_scroll_reset(headline: &str) -> NodeRef {
+    let node = use_node_ref();
+    use_effect_with((node.clone(), headline.to_owned()), |(node, _)| {
+        if let Some(element) = node.cast::<web_sys::Element>() {
+            element.set_scroll_top(0);
+        }
+    });
+    node
+}
+
+/// Renders the caption in a live region, which stays in place so that each caption is announced
+/// once. If the page `has_history`, a list of what has happened so far, the newest line of that
+/// list is not repeated here.
+fn live_region(narration: &Narration, has_history: bool, after: Option<Html>) -> Html {
+    html! {
+        <div class="sentence" data-part="sentence" aria-live="polite">
+            { text::caption(narration) }
+            if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
+                <p class="citation" data-part="newest-line">{ line }</p>
+            }
+            // Beside a component that renders nothing, Yew inserts new siblings out of order.
+            <div>{ after }</div>
+            { cue_line(&narration.cue) }
+        </div>
+    }
+}
+
+/// The relation between the scenario's caption and the playhead.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CaptionTiming {
+    /// The caption describes the state on screen.
+    Current,
+    /// The events that led to the caption are being replayed, so its cue does not apply.
+    Replay,
+    /// The run is playing toward the next caption. This one stays, dimmed except for its cue.
+    BetweenSteps,
+    /// The playhead has moved past the caption, which appeared at this time.
+    Earlier { time_us: u64 },
+}
+
+impl CaptionTiming {
+    /// Returns the value of `data-part` for the element around the caption.
+    fn part(self) -> Option<&'static str> {
+        match self {
+            CaptionTiming::Replay => Some("replayed-step"),
+            CaptionTiming::BetweenSteps => Some("between-steps"),
+            CaptionTiming::Current | CaptionTiming::Earlier { .. } => None,
+        }
+    }
+}
+
+fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTiming {
+    if player.read(Playback::replayed_run).is_some() {
+        return CaptionTiming::Replay;
+    }
+    if playhead.playing && player.read(Playback::is_between_steps) {
+        return CaptionTiming::BetweenSteps;
+    }
+
+    let world = run.world();
+    match world.caption().map(|caption| caption.time.0) {
+        Some(time_us) if time_us < playhead.time_us && world.invitation().is_none() => {
+            CaptionTiming::Earlier { time_us }
+        }
+        _ => CaptionTiming::Current,
+    }
+}
+
+/// Renders the dismissible notice and the reason why the run was aborted, if there are any.
+pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>) -> Html {
+    let player = player.clone();
+    let dismiss = move |_: MouseEvent| player.dismiss_notice();
+    html! {
+        <div aria-live="assertive">
+            if let Some(notice) = notice {
+                <p class="notice" data-part="notice">{ notice }
+                    <button type="button" aria-label={t!("page-close")} onclick={dismiss}>
+                        { icon(Icon::Cross) }
+                    </button>
+                </p>
+            }
+            if let Some(abort_reason) = abort_reason {
+                <p class="notice" data-part="finding">{ t!("page-stopped", finding = abort_reason) }</p>
+            }
+        </div>
+    }
+}
