@@ -94,7 +94,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 /// Unsafe operations for applications that simulate a disabled rule.
 #[cfg(feature = "ablation")]
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Deletes the leader's entries from `first` onwards, as if they had never been sent. This
+    /// Deletes the leader's entries from `first` onward, as if they had never been sent. This
     /// violates Raft's Leader Append-Only property.
     ///
     /// Returns `false` and does nothing unless this server is the leader and `first` is an

@@ -37,7 +37,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Evicts commands from memory once they are both durable and applied.
     ///
-    /// Calls `replace` for each such command from index `first` onwards. The callback should
+    /// Calls `replace` for each such command from index `first` onward. The callback should
     /// substitute a small placeholder, such as a file offset. Returns the index to pass as `first`
     /// next time.
     ///

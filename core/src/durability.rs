@@ -118,7 +118,7 @@ impl Durability {
         }
     }
 
-    /// Schedules the deletion of stale entries on disk, from `first` onwards.
+    /// Schedules the deletion of stale entries on disk, from `first` onward.
     pub(crate) fn discard_stale_entries(&mut self, first: Index) {
         self.leftover = Some(first);
         self.dirty = true;
@@ -135,7 +135,7 @@ impl Durability {
         self.dirty = true;
     }
 
-    /// Records that the log was truncated from `first` onwards. Completed and pending writes of the
+    /// Records that the log was truncated from `first` onward. Completed and pending writes of the
     /// old entries must not count for their replacements.
     pub(crate) fn log_truncated(&mut self, first: Index) {
         self.log_changed(first);
@@ -448,7 +448,7 @@ mod tests {
         voted_for: None,
     };
 
-    /// Issues a write that replaces the log from `first` onwards with entries up to `last`.
+    /// Issues a write that replaces the log from `first` onward with entries up to `last`.
     fn write(durability: &mut Durability, first: u64, last: u64) -> WriteId {
         durability.log_truncated(Index(first));
         durability.issue(STATE, Index(last), Time(0)).id

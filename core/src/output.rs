@@ -104,7 +104,7 @@ pub struct Write {
     pub log: Option<LogWrite>,
 }
 
-/// A change to the stored log: delete all entries from `first` onwards, then append entries `first`
+/// A change to the stored log: delete all entries from `first` onward, then append entries `first`
 /// to `last` of [`Server::log`](crate::Server::log).
 ///
 /// Fetch the entries with [`Server::entries_of`](crate::Server::entries_of) before you pass the

@@ -461,7 +461,7 @@ impl Progress {
         self.reset(Mode::Probe);
     }
 
-    /// Forgets that the entries from `first` onwards were sent. Used only when a rule is disabled.
+    /// Forgets that the entries from `first` onward were sent. Used only when a rule is disabled.
     #[cfg(feature = "ablation")]
     pub(crate) fn retract_from(&mut self, first: Index) {
         self.match_index = self.match_index.min(first.previous());

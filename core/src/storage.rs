@@ -519,7 +519,7 @@ impl WriteBuilder {
         self
     }
 
-    /// Replaces the log from index `first` onwards with one entry for each of `terms`.
+    /// Replaces the log from index `first` onward with one entry for each of `terms`.
     fn log(mut self, first: u64, terms: &[u64]) -> WriteBuilder {
         self.entries = terms
             .iter()

@@ -299,7 +299,7 @@ fn pending_writes_and_snapshots_are_bounded() {
 }
 
 #[test]
-fn time_does_not_run_backwards() {
+fn time_does_not_run_backward() {
     let mut host = Host::start(2, 3, saved(1, &[]));
     let shortest_us = host.server.config().election_timeout_min_us;
     host.server.advance(Time(100_000));

@@ -59,7 +59,7 @@ impl<T> ChunkedVec<T> {
         self.get(self.len().checked_sub(1)?)
     }
 
-    /// Iterates over the elements from `index` onwards.
+    /// Iterates over the elements from `index` onward.
     pub fn iter_from(&self, index: usize) -> impl Iterator<Item = &T> {
         let skipped = (index / CHUNK_LEN).min(self.chunks.len());
         self.chunks

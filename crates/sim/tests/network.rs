@@ -7,7 +7,7 @@ use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{EventKind, MessageKind, ServerId, Time};
 
 /// Runs a scenario and returns the kinds of the messages delivered between each pair of servers
-/// from `from_us` onwards.
+/// from `from_us` onward.
 fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<MessageKind>> {
     let scenario = Scenario::parse(text).unwrap();
     let until = scenario.until;

@@ -97,7 +97,10 @@ enum Work {
     Test(Job),
     /// The slot has no worker, because that could not be loaded. The timer sends `job` to a new
     /// one.
-    Retry { job: Job, _timer: Timeout },
+    Retry {
+        job: Job,
+        _timer: Timeout,
+    },
     /// [`Work::Load`] has failed. The run continues with the other slots.
     Retired,
 }

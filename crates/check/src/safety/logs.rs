@@ -86,7 +86,7 @@ impl Checker {
         self.record_mut(server).hard_state = hard_state;
     }
 
-    /// Records that a starting server discards its log from `first` onwards.
+    /// Records that a starting server discards its log from `first` onward.
     pub(crate) fn on_startup_truncation(&mut self, server: ServerId, first: Index) {
         self.faults.data_lost = true;
         let term = self.record(server).hard_state.term;
@@ -96,7 +96,7 @@ impl Checker {
 
 /// In-memory logs.
 impl Checker {
-    /// Records that a server replaced its in-memory log from `first` onwards with `entries`.
+    /// Records that a server replaced its in-memory log from `first` onward with `entries`.
     ///
     /// `is_leader` is true if the server was the leader of `term` both before and after the change.
     pub(crate) fn on_log_changed(
@@ -176,7 +176,7 @@ impl Checker {
         self.on_log_changed(server, term, is_leader, first, &changed);
     }
 
-    /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is a term
+    /// Truncates a server's in-memory log from `first` onward and checks I12. `term` is a term
     /// whose leader asked for the truncation: entries that were committed later are exempt.
     pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
         // Checking the first entry is enough: if it is not committed, no later one is.

@@ -193,7 +193,7 @@ impl ConfigurationHistory {
         Arc::make_mut(&mut self.0).push(quorum_config);
     }
 
-    /// Removes the configurations from index `first` onwards, always keeping the oldest. Returns
+    /// Removes the configurations from index `first` onward, always keeping the oldest. Returns
     /// whether any was removed.
     pub(super) fn truncate_from(&mut self, first: Index) -> bool {
         let removes = self.0.len() > 1 && self.latest().index >= first;

@@ -134,7 +134,7 @@ pub enum DiskFault {
     Lying,
     /// The disk is unreadable, so the server cannot restart from it.
     Corrupt,
-    /// The server crashes and loses its entries from this index onwards, as if it had mistaken a
+    /// The server crashes and loses its entries from this index onward, as if it had mistaken a
     /// corrupt entry for the end of its log. This is outside Raft's fault model.
     Truncate(Index),
     /// Clears all disk faults.

@@ -80,7 +80,7 @@ impl KeyedRng {
     /// Returns a uniformly distributed number in `low..=high`. The range may span at most 2^32
     /// values.
     pub fn between(self, purpose: Purpose, key: [u64; 4], low: u64, high: u64) -> u64 {
-        debug_assert!(low <= high, "a range runs upwards");
+        debug_assert!(low <= high, "a range runs upward");
         if low == high {
             return low;
         }

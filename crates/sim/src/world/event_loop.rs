@@ -236,7 +236,7 @@ impl World {
     }
 
     fn set_now(&mut self, time: Time) {
-        debug_assert!(time >= self.cx.now, "time never runs backwards");
+        debug_assert!(time >= self.cx.now, "time never runs backward");
         if time > self.cx.now {
             self.cx.now = time;
             self.events_at_this_instant = 0;

@@ -114,7 +114,7 @@ impl Route {
         Route { control, ..self }
     }
 
-    /// Returns the part between two positions, which runs backwards if `end` is before `start`.
+    /// Returns the part between two positions, which runs backward if `end` is before `start`.
     pub(super) fn section(self, start: f64, end: f64) -> Route {
         let (near, far) = self.tangent(start);
         Route {

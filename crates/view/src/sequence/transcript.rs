@@ -46,7 +46,7 @@ impl Transcript {
         let needed = start.saturating_sub(LEAD_IN_EVENTS);
         self.0.take_if(|replay| !replay.can_reach(run, needed));
 
-        // Start earlier than needed, so that dragging backwards seldom starts over.
+        // Start earlier than needed, so that dragging backward seldom starts over.
         let origin = needed.saturating_sub(LEAD_IN_EVENTS);
         let replay = self.0.get_or_insert_with(|| Replay::new(run, origin));
 

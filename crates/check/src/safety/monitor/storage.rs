@@ -68,7 +68,7 @@ impl Storage {
         }
     }
 
-    /// Records that the entries from `first` onwards are new, and need a write.
+    /// Records that the entries from `first` onward are new, and need a write.
     pub(super) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
         // Earlier writes have stored the replaced entries, not the new ones.

@@ -104,7 +104,7 @@ impl Driver<'_> {
         }
     }
 
-    /// Shows the observer the entries that have replaced those from `first` onwards. The write may
+    /// Shows the observer the entries that have replaced those from `first` onward. The write may
     /// come later, and with a rule disabled, the log may still end in the same entry as before.
     #[cold]
     fn report_truncation(&mut self, first: Index, led_term: Option<Term>) {

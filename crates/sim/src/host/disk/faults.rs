@@ -60,7 +60,7 @@ impl Disk {
         self.durable = None;
     }
 
-    /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
+    /// Deletes the entries from `first` onward. If the log would then end before the snapshot,
     /// discards the whole log, since the snapshot supersedes it.
     pub(crate) fn truncate_from(&mut self, first: Index) {
         self.state_machine = None;

@@ -161,7 +161,7 @@ fn execute(
 struct Session {
     /// The lowest sequence number whose result the client has not acknowledged.
     first_unacked: u64,
-    /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
+    /// The cached results of applied commands from `first_unacked` onward, sorted by sequence
     /// number.
     results: Vec<CachedResult>,
 }

@@ -101,7 +101,9 @@ impl CardView {
 pub(super) enum CardText {
     Name,
     /// A summary in place of the requests of generated clients.
-    Load { is_retrying: bool },
+    Load {
+        is_retrying: bool,
+    },
     Request(Request, Outcome),
     /// The outcome of a request that the client has given up, and no longer remembers.
     Abandoned(Outcome),

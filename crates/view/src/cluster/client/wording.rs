@@ -72,7 +72,10 @@ pub(in crate::cluster) enum Outcome {
     Fixed(&'static str),
     /// This many requests of the client are in flight.
     SeveralWaiting(usize),
-    Read { key: String, value: String },
+    Read {
+        key: String,
+        value: String,
+    },
 }
 
 impl Outcome {

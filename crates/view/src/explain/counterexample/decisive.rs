@@ -60,7 +60,7 @@ pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
 }
 
 /// Returns whether the violated property holds if `rule` is enabled from event index `moment`
-/// onwards.
+/// onward.
 fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
     let until = violation.time.after_us(GRACE_PERIOD_US);
