@@ -193,8 +193,8 @@ fn events_are_written_as_json_lines() {
 }
 
 /// The JSON keys whose values are names of enum variants.
-const ENUM_KEYS: [&str; 9] = [
-    "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
+const ENUM_KEYS: [&str; 10] = [
+    "author", "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
 ];
 
 /// Collects every JSON key and enum value that must be documented.

@@ -693,7 +693,6 @@ enum Corruption {
     ReplaceNumber,
 }
 
-/// Returns a kind of corruption. Three out of four replace a number.
 fn corruption() -> impl Strategy<Value = Corruption> {
     (0..12_u8).prop_map(|roll| match roll {
         0 => Corruption::FlipBoolean,

@@ -25,7 +25,7 @@ impl Driver<'_> {
             self.report_disk_replaced();
         }
 
-        // While the host is down, its node shows what a restart would recover.
+        // While the host is down, its node shows the state on its disk.
         self.start_from_disk();
 
         // Buffered messages are now lost, because the receiver is down.

@@ -90,8 +90,6 @@ pub(super) fn clock(target: Target<'_>) -> Option<String> {
     })
 }
 
-/// Returns the parameters in which the links differ from a normal one. A single server has no
-/// links.
 pub(super) fn network(target: Target<'_>) -> Option<String> {
     let links = target.links();
     let Link { settings, .. } = links.first()?;

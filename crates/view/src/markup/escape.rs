@@ -102,7 +102,7 @@ pub fn csv(field: &str) -> Cow<'_, str> {
     Cow::Owned(format!("\"{apostrophe}{}\"", field.replace('"', "\"\"")))
 }
 
-/// Besides control characters, this covers the bidirectional embeddings, overrides and isolates,
+/// Besides most control characters, this covers bidirectional embeddings, overrides and isolates,
 /// and the two noncharacters that XML forbids.
 fn is_unprintable(c: char) -> bool {
     match c {

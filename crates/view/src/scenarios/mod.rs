@@ -135,7 +135,6 @@ pub fn chapter(key: &str) -> Option<usize> {
         .map(|index| index + 1)
 }
 
-/// The Raft rule that each chapter teaches, starting with chapter 1.
 const CHAPTER_RULES: [RaftRule; 11] = [
     RaftRule::TimerAfterAppend,
     RaftRule::OneVote,

@@ -115,9 +115,8 @@ impl Checker {
         let holders = self.holders(index, entry);
         let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
 
-        // The configuration that precedes the entry in the log suffices too, since a server that
-        // lacks the entry has no later one. hashicorp/raft may commit a membership change
-        // this way.
+        // The configuration that precedes the entry in the log suffices too, because hashicorp/raft
+        // may commit a membership change this way.
         let previous = Index(index.0.saturating_sub(1));
         let preceding = self.appends_configurations().then(|| {
             record
