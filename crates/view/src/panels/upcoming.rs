@@ -138,6 +138,7 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
 /// Inserts a row for each of the user's actions that will be replayed after a rewind.
 fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) {
     let moment = run.moment();
+    let mut after_previous = 0;
     for action in run.actions() {
         if action.number < moment {
             continue;
@@ -147,8 +148,9 @@ fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) 
         let index = if action.number == moment {
             0
         } else {
-            first_row_from(rows, now_us, action.time)
+            first_row_from(rows, now_us, action.time).max(after_previous)
         };
+        after_previous = index + 1;
 
         let key = format!("own-{}", action.number);
         let text = describe::planned_action(&action.action);
@@ -401,6 +403,20 @@ mod tests {
 
     fn rows_of(run: &Run) -> Vec<UpcomingRow> {
         upcoming_events(run, run.world().now().0).rows
+    }
+
+    #[test]
+    fn recorded_actions_at_one_instant_keep_their_order() {
+        let mut run = run_of(TEXT, 0);
+        let now = run.world().now();
+        for text in ["crash 1", "crash 2"] {
+            run.act(now, parse_action(text).unwrap());
+        }
+
+        run.seek(0);
+
+        let keys: Vec<String> = rows_of(&run).into_iter().map(|row| row.key).collect();
+        assert_eq!(keys[..2], ["own-0", "own-1"]);
     }
 
     /// Calls `check` before each event of `TEXT`, until `END_US`.
