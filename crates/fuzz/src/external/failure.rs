@@ -1,4 +1,14 @@
 //! The failures of an external implementation, and the filter that excludes known ones.
+//!
+//! One bug shows up with different servers, terms and indexes in each run, so the identity of a
+//! failure leaves out its time and description:
+//!
+//! - Two failures are the same bug if their kind and [`Cause`] are equal ([`Failure::is_like`]).
+//! - A panic has no cause. Instead, its kind holds a [`PanicOrigin`], which tells panics apart.
+//! - [`Failure::key`] names the bug in reports, and in the patterns of a [`Filter`].
+//!
+//! A panic's *signature*, the first line of its description with `N` for numbers, is not part of
+//! its identity. It only lets a pattern match the panic whatever the numbers.
 
 use std::fmt;
 
@@ -60,9 +70,15 @@ pub enum PanicOrigin {
 
 /// Selects the failures to report.
 ///
-/// A *pattern* is the key, name or number of a property, the word `liveness`, the key of a
-/// [`Cause`], or else any part of a panic's message or location. To match a panic whatever its
-/// numbers, write `N` for each of them. Adapter errors are always reported.
+/// A *pattern* is one of the following:
+///
+/// - The key, name or number of a property, or the word `liveness`, which matches every cause.
+/// - The [key](Failure::key) of a failure, such as `liveness/no-leader`, `apply-order` or
+///   `expectation`.
+/// - Any part of a panic's message or location. To match the first line whatever its numbers, write
+///   `N` for each number or list of numbers.
+///
+/// Hangs, unsupported settings and [errors](FailureKind::Error) are always reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
@@ -76,6 +92,7 @@ pub struct Filter {
     pub passes_rules: bool,
 }
 
+/// A [`Filter`]'s decision about one failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Treatment {
     /// The failure counts against the run.
@@ -239,7 +256,8 @@ impl FailureKind {
             || self.property().map(Property::class) == Some(PropertyClass::Guarantee)
     }
 
-    /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
+    /// Returns the target that selects this kind of failure, for the shrinker or [`Filter::only`].
+    /// Hangs, unsupported settings and errors have none.
     pub fn shrink_target(&self) -> Option<ShrinkTarget> {
         match self {
             FailureKind::Liveness => Some(ShrinkTarget::DoesNotRecover),
@@ -260,8 +278,10 @@ impl Filter {
         }
     }
 
+    /// Decides how a run treats `failure`. `set_aside` takes precedence over `only` and `ignored`,
+    /// and a failure that matches `ignored` is ignored even if `only` selects it.
     pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
-        // Failures without a target, such as adapter errors and hangs, cannot be excluded.
+        // Hangs, unsupported settings and errors have no target, and no filter excludes them.
         let Some(target) = failure.kind.shrink_target() else {
             return Treatment::Report;
         };

@@ -1,4 +1,17 @@
 //! Follows a run event by event, and decides which of its failures ends it.
+//!
+//! After each event, the monitor collects the new failures and asks the [`Filter`] about each. A
+//! *reported* failure normally ends the run and fails it. The others are *known* failures: the run
+//! continues past an ignored one if it can, and ends without failing at one that is set aside.
+//!
+//! A *rule* says how Raft works, and another design may break it safely. So a run can continue past
+//! a broken rule, because the filter ignores it or sets [`Filter::passes_rules`], to see whether it
+//! leads to *harm*: a violated guarantee, or a cluster that does not recover.
+//!
+//! However, the simulator relies on the rules to run the nodes' state machines. A broken rule can
+//! *mislead* it into applying other entries than the nodes did, and so into causing harm itself.
+//! Harm is *doubtful* if it follows a broken rule and the `evidence` module cannot blame it on the
+//! library. Doubtful harm is not reported.
 
 use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::RecoveryMonitor;
@@ -27,6 +40,19 @@ pub struct Monitor<'a> {
     broken_rules: Vec<Failure>,
     /// Once this is set, it stays set, and `report` records nothing more.
     is_over: bool,
+}
+
+/// The way in which a run ended, before its expectations are checked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    /// A reported failure ended the run.
+    Failure,
+    /// The run reached the event limit.
+    EventLimit,
+    /// The run was cut short after a known failure, which is taken to be the reason.
+    KnownFailure,
+    /// The caller stopped stepping, or the world aborted without any known failure.
+    Other,
 }
 
 impl<'a> Monitor<'a> {
@@ -108,19 +134,24 @@ impl<'a> Monitor<'a> {
         self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
     }
 
-    /// Returns whether the run has continued past a rule, in search of harm or because the user
-    /// accepts the design.
-    fn has_passed_rule(&self) -> bool {
+    /// Returns whether a rule has been broken without failing the run.
+    fn has_tolerated_broken_rule(&self) -> bool {
         self.broken_rules
             .iter()
             .chain(&self.ignored)
             .any(|failure| failure.kind.is_broken_rule())
     }
 
+    /// Returns whether `kind` is harm that the simulator may have caused after a broken rule.
     fn is_doubtful_harm(&self, world: &ScenarioWorld, kind: &FailureKind) -> bool {
-        kind.is_harm() && self.has_passed_rule() && !evidence::shows_harm(world, kind)
+        kind.is_harm() && self.has_tolerated_broken_rule() && !evidence::shows_harm(world, kind)
     }
 
+    /// Decides whether `failure` fails the run, ends it, or is only recorded.
+    ///
+    /// The filter's [`Treatment`] applies, with two exceptions. Doubtful harm is dropped, unless a
+    /// search for one target excludes it anyway. And with [`Filter::passes_rules`], a reported
+    /// broken rule is recorded without ending the run.
     pub(super) fn report(&mut self, world: &ScenarioWorld, failure: Failure) {
         if self.is_over {
             return;
@@ -128,12 +159,13 @@ impl<'a> Monitor<'a> {
 
         let kind = &failure.kind;
         let treatment = self.filter.treatment(&failure);
-        let is_sought = self.filter.only.is_none() || treatment == Treatment::Report;
-        if is_sought && self.is_doubtful_harm(world, kind) {
-            // The broken rule may have misled the simulator, so this harm is not reported. If the
-            // user ignores that rule, nothing else fails the run. End it, so that it does not count
-            // as fully checked.
-            self.is_over = self.broken_rules.is_empty();
+        let is_excluded_from_search = self.filter.only.is_some() && treatment != Treatment::Report;
+        if !is_excluded_from_search && self.is_doubtful_harm(world, kind) {
+            // If the filter ignored every broken rule, the run has no finding to show. End it, so
+            // that it does not count as fully checked.
+            if self.broken_rules.is_empty() {
+                self.is_over = true;
+            }
             return;
         }
 
@@ -155,36 +187,27 @@ impl<'a> Monitor<'a> {
 
     /// Returns the result of the run, in which an unmet expectation is a failure too.
     pub fn finish(mut self, world: ScenarioWorld, expectations: Vec<ExpectationResult>) -> Outcome {
-        let hit_event_limit = world.events() >= self.max_events;
-        let ended_early = self.is_over && !hit_event_limit;
-        let has_only_known_failures = self.failure.is_none() && !self.ignored.is_empty();
-        let ended_at_known_failure = ended_early && has_only_known_failures;
+        let ending = self.ending(&world);
 
         // A search for one target disregards expectations, and a known failure excuses them.
-        let checks_expectations = self.filter.only.is_none() && !ended_at_known_failure;
-        let is_unmet =
-            |result: &&ExpectationResult| Verdict::of_expectation(result) == Verdict::Failed;
-        if self.failure.is_none()
-            && checks_expectations
-            && let Some(unmet) = expectations.iter().find(is_unmet)
-        {
-            let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
-            self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
+        if matches!(ending, Ending::EventLimit | Ending::Other) && self.filter.only.is_none() {
+            self.failure = first_unmet_expectation(&world, &expectations);
         }
 
-        let inconclusive = if self.failure.is_some() || ended_at_known_failure {
-            None
-        } else if hit_event_limit {
-            Some(InconclusiveReason::EventLimit)
-        } else {
-            InconclusiveReason::of_run(&world, &self.recovery, &expectations)
+        let inconclusive = match ending {
+            Ending::EventLimit if self.failure.is_none() => Some(InconclusiveReason::EventLimit),
+            Ending::Other if self.failure.is_none() => {
+                InconclusiveReason::of_run(&world, &self.recovery, &expectations)
+            }
+            _ => None,
         };
-        let broke_rule =
-            self.has_passed_rule() || self.failure.iter().any(|last| last.kind.is_broken_rule());
+
+        let broke_rule = self.has_tolerated_broken_rule()
+            || self.failure.iter().any(|last| last.kind.is_broken_rule());
         Outcome {
             is_misled: broke_rule && evidence::has_doubtful_harm(&world),
             inconclusive: inconclusive.filter(|reason| reason.matters_to(self.filter.only)),
-            ended_at_known_failure,
+            ended_at_known_failure: ending == Ending::KnownFailure,
             evaluations: PROPERTIES.map(|property| world.evaluations(property)),
             world,
             failure: self.failure,
@@ -194,6 +217,29 @@ impl<'a> Monitor<'a> {
             expectations,
         }
     }
+
+    fn ending(&self, world: &ScenarioWorld) -> Ending {
+        if self.failure.is_some() {
+            Ending::Failure
+        } else if world.events() >= self.max_events {
+            Ending::EventLimit
+        } else if self.is_over && !self.ignored.is_empty() {
+            Ending::KnownFailure
+        } else {
+            Ending::Other
+        }
+    }
+}
+
+fn first_unmet_expectation(
+    world: &ScenarioWorld,
+    expectations: &[ExpectationResult],
+) -> Option<Failure> {
+    let unmet = expectations
+        .iter()
+        .find(|result| Verdict::of_expectation(result) == Verdict::Failed)?;
+    let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
+    Some(Failure::now(world, FailureKind::Expectation, detail))
 }
 
 fn keep_first_of_kind(failures: &mut Vec<Failure>, failure: Failure) {

@@ -1,4 +1,16 @@
 //! The page's side of a stream: keeps the worker's replies, and decides what to request next.
+//!
+//! The learner's code runs only in the worker. The page simulates the same run, from the same seed
+//! and actions, with servers that replay the worker's replies. It cannot make a call before the
+//! worker has, so the stream requests events in advance, and holds back commands that need replies.
+//!
+//! Positions in a run are event counts:
+//!
+//! - The *playhead* ([`Run::moment`]) is the position that the page shows.
+//! - The *frontier* ([`Run::frontier`]) is how far the page has simulated. A rewind leaves it ahead
+//!   of the playhead.
+//! - A request asks the worker to simulate `until` a position. Its batch reports the position
+//!   `reached`, which may fall short.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, VecDeque};
@@ -14,18 +26,22 @@ use crate::api::{Call, CallError, Cluster};
 use crate::program::{Invocation, Program, ProgramError};
 use crate::stage::Stage;
 
-/// The number of events that a request reaches beyond the simulated part of the run.
+/// The number of events beyond the frontier to request in advance.
 const BATCH_EVENTS: u64 = 256;
 /// The number of events in reserve below which more are requested.
 const RESERVE_EVENTS: u64 = 128;
 
-/// The source of the runs that play the learner's servers without their code.
+/// Creates runs that replay the worker's replies, and requests the replies that they will need.
+/// At most one request is in flight at a time.
 ///
 /// It performs no I/O. Call [`Stream::poll`] until it returns `None`, after every change to the run
 /// and after every other call.
 pub struct Stream {
     stage: Stage,
+    /// The replies of all batches so far. Shared with `cluster`, which calls it as its program.
     replies: Rc<Replies>,
+    /// The digests of the states that the worker has stepped from. Shared with the servers of
+    /// `scenario`, which make a run wait in any other state.
     ready: ReadyStates,
     cluster: Cluster,
     scenario: Arc<Scenario>,
@@ -89,7 +105,10 @@ impl Stream {
     pub fn new(stage: Stage, name: &str) -> Stream {
         let replies = Rc::new(Replies::default());
         let ready = ReadyStates::default();
-        let cluster = Cluster::new(Rc::clone(&replies) as _, name, stage, false);
+        let program: Rc<dyn Program> = Rc::<Replies>::clone(&replies);
+        let is_traced = false;
+        let cluster = Cluster::new(program, name, stage, is_traced);
+
         Stream {
             stage,
             scenario: scenario(&cluster, stage, Rc::clone(&ready)),
@@ -134,10 +153,10 @@ impl Stream {
     /// `shown` is the current run and the time of its playhead, once there is a run. Events are
     /// requested ahead of its frontier.
     pub fn poll(&mut self, shown: Option<(&Run, Time)>) -> Option<Output> {
-        self.keep_failed_calls();
+        self.drain_calls();
         match (self.commands.front().cloned(), shown) {
             (Some(Command::Start(seed)), _) => self.start(seed),
-            (Some(Command::Act(actions)), Some((run, at))) => self.act(run, at, actions),
+            (Some(Command::Act(actions)), Some((run, time))) => self.act(run, time, actions),
             (None, Some((run, _))) => {
                 if self.has_diverged(run) {
                     self.error.get_or_insert(StreamError::NotRepeatable);
@@ -148,19 +167,19 @@ impl Stream {
         }
     }
 
-    /// Returns whether the event that follows the first `moment` events of `run` has arrived.
-    pub fn has_event(&self, run: &Run, moment: u64) -> bool {
-        self.has_reached(run.seed(), run.actions(), moment + 1)
+    /// Returns whether the event that follows the first `position` events of `run` has arrived.
+    pub fn has_event(&self, run: &Run, position: u64) -> bool {
+        self.has_reached(run.seed(), run.actions(), position + 1)
     }
 
-    /// Returns whether further events can arrive for a run that waits at `moment`.
-    pub fn may_pass(&self, moment: u64) -> bool {
-        self.error.is_none() && moment < MAX_EVENTS
+    /// Returns whether further events can arrive for a run that waits at `position`.
+    pub fn may_pass(&self, position: u64) -> bool {
+        self.error.is_none() && position < MAX_EVENTS
     }
 
     /// Returns the reason why `run` cannot continue from its playhead, if it never will.
     pub fn ending(&mut self, run: &Run) -> Option<Ending> {
-        self.keep_failed_calls();
+        self.drain_calls();
         match run.world().abort_reason() {
             Some(&reason) => Some(self.explain_abort(run.world(), reason)),
             None if run.moment() >= MAX_EVENTS => Some(Ending::TooLong),
@@ -185,8 +204,8 @@ impl Stream {
         Ending::Aborted(reason, Some(error.to_string()))
     }
 
-    /// Discards the records of the calls so far, except those that explain a failure.
-    fn keep_failed_calls(&mut self) {
+    /// Removes all call records from the cluster, and saves the failed ones for `explain_abort`.
+    fn drain_calls(&mut self) {
         for call in self.cluster.take_calls() {
             if let Err(error) = call.after.clone() {
                 let key = (call.server, call.error_message(&error));
@@ -209,6 +228,10 @@ impl Stream {
         Some(Output::Open(Box::new(run)))
     }
 
+    /// Handles the [`Command::Act`] at the front of the queue. `time` is that of the playhead.
+    ///
+    /// Hands `actions` to the owner, or refuses them if they can never be performed. While they
+    /// wait for the worker, the command stays queued, and the next poll tries it again.
     fn act(&mut self, run: &Run, time: Time, mut actions: Vec<Action>) -> Option<Output> {
         if let Some(ending) = self.ending(run) {
             self.commands.pop_front();
@@ -255,11 +278,11 @@ impl Stream {
     fn look_ahead(&mut self, run: &Run) -> Option<Output> {
         let seed = run.seed();
         let actions = run.actions();
-        let moment = run.frontier();
-        if self.has_reached(seed, actions, MAX_EVENTS.min(moment + RESERVE_EVENTS)) {
+        let frontier = run.frontier();
+        if self.has_reached(seed, actions, MAX_EVENTS.min(frontier + RESERVE_EVENTS)) {
             return None;
         }
-        let until = MAX_EVENTS.min(moment + BATCH_EVENTS);
+        let until = MAX_EVENTS.min(frontier + BATCH_EVENTS);
         let id = RunId {
             seed,
             actions: actions.to_vec(),
@@ -267,10 +290,10 @@ impl Stream {
         self.request(id, until)
     }
 
-    /// Returns whether the latest batch is for this run, and covers its first `events`.
-    fn has_reached(&self, seed: u64, actions: &[RunAction], events: u64) -> bool {
+    /// Returns whether the latest batch is for this run, and has reached `position`.
+    fn has_reached(&self, seed: u64, actions: &[RunAction], position: u64) -> bool {
         self.confirmed.as_ref().is_some_and(|(id, reached)| {
-            id.seed == seed && id.actions == actions && *reached >= events
+            id.seed == seed && id.actions == actions && *reached >= position
         })
     }
 

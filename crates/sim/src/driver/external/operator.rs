@@ -2,7 +2,7 @@
 //! and membership changes.
 
 use raftworks_core::{
-    Change as CoreChange, ChangeRefusal, ConfigurationError, ServerId, TransferRefusal,
+    Change as CoreChange, ChangeRefusal, ConfigurationError, Members, ServerId, TransferRefusal,
 };
 
 use crate::action::AdminRefusal;
@@ -60,6 +60,9 @@ impl Driver<'_> {
             Err(refusal) => return NodeReply::Refused(refusal),
         };
 
+        // With `final_removal`, a removed server must never return under the same ID. A server is
+        // retired once its removal is requested, and no later change that names it as a member
+        // reaches the node.
         if let Input::ChangeMembership(change) = &input
             && self.cluster().capabilities.final_removal
         {
@@ -113,18 +116,20 @@ fn transfer_input(node: &ExternalNode, target: ServerId) -> Result<Input<Opaque>
     }
 }
 
-/// Converts `change` for an external node, unless it has no effect or would leave no voter.
+/// Converts `change` for an external node. Refuses it if the node is not a leader with known
+/// members, or if the change has no effect, has no external equivalent or would leave no voter.
 fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, ChangeRefusal> {
     let leader = node.leader;
     if leader != Some(node.config.id) {
         return Err(ChangeRefusal::NotLeader { leader });
     }
+
+    // An external node can claim to lead without having reported any voters. With no members to
+    // check the change against, it is refused like a non-leader, although `leader` names itself.
     let Some(members) = node.configuration.members() else {
         return Err(ChangeRefusal::NotLeader { leader });
     };
 
-    let ids = |ids: &[ServerId]| ids.iter().map(|id| id.0).collect();
-    let differs = |new| node.capabilities.commit_quorum.resize_members(new) != *members;
     match change {
         CoreChange::AddLearner(id) | CoreChange::Remove(id) if members.voters() == [*id] => {
             Err(ChangeRefusal::Configuration(ConfigurationError::NoVoters))
@@ -134,10 +139,24 @@ fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, Change
             Ok(Change::AddLearner(id.0))
         }
         CoreChange::Remove(id) if members.contains(*id) => Ok(Change::Remove(id.0)),
-        CoreChange::Replace { members: new, .. } if differs(new) => Ok(Change::Replace {
-            voters: ids(new.voters()),
-            learners: ids(new.learners()),
-        }),
+        CoreChange::Replace { members: new, .. } if !matches_members(node, new, members) => {
+            Ok(Change::Replace {
+                voters: raw_ids(new.voters()),
+                learners: raw_ids(new.learners()),
+            })
+        }
+        // Either the members already reflect the change, or an external node has no input for it
+        // (`SetQuorums`, `SetAddress` and `Leave`).
         _ => Err(ChangeRefusal::NoEffect),
     }
+}
+
+/// Returns whether `requested` equals `current` once it has the quorum sizes that the library
+/// declares, which the node's configuration already uses.
+fn matches_members(node: &ExternalNode, requested: &Members, current: &Members) -> bool {
+    node.capabilities.commit_quorum.resize_members(requested) == *current
+}
+
+fn raw_ids(servers: &[ServerId]) -> Vec<u64> {
+    servers.iter().map(|id| id.0).collect()
 }

@@ -14,18 +14,19 @@ use crate::{command_name, t};
 
 /// Returns the commands that are available regardless of the selection.
 pub fn global_commands() -> Vec<CommandItem> {
-    let playback_item = |label, key, playback| {
-        let command = UiCommand::Playback(playback);
-        CommandItem::new(label, key, CommandCategory::View, command)
-    };
-    let ui_item = |label, key, change| {
-        CommandItem::new(label, key, CommandCategory::View, UiCommand::Ui(change))
-    };
-    let view_item =
-        |label, key, command| CommandItem::new(label, key, CommandCategory::View, command);
-    let action_item =
-        |label, key, command| CommandItem::new(label, key, CommandCategory::Action, command);
+    let groups = [
+        action_commands(),
+        cluster_setup_commands(),
+        playback_commands(),
+        navigation_commands(),
+        view_commands(),
+        run_commands(),
+        theme_and_help_commands(),
+    ];
+    groups.into_iter().flatten().collect()
+}
 
+fn action_commands() -> Vec<CommandItem> {
     vec![
         action_item(&command_name!("command-write"), "W", UiCommand::Write),
         action_item(
@@ -33,11 +34,15 @@ pub fn global_commands() -> Vec<CommandItem> {
             "X",
             UiCommand::Ui(UiChange::StartPartition),
         ),
-        CommandItem::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
-        CommandItem::act(
+        action_item(
+            &command_name!("command-reconnect"),
+            "H",
+            UiCommand::Act(vec![Action::Heal]),
+        ),
+        action_item(
             &command_name!("command-add-server"),
             "A",
-            [Action::AddServer],
+            UiCommand::Act(vec![Action::AddServer]),
         ),
         action_item(
             &command_name!("command-undo"),
@@ -49,6 +54,11 @@ pub fn global_commands() -> Vec<CommandItem> {
             "Shift+U",
             UiCommand::Playback(PlaybackCommand::Redo),
         ),
+    ]
+}
+
+fn cluster_setup_commands() -> Vec<CommandItem> {
+    vec![
         view_item(
             &command_name!("command-new-cluster"),
             "",
@@ -64,126 +74,150 @@ pub fn global_commands() -> Vec<CommandItem> {
             "O",
             UiCommand::Ui(UiChange::ShowControls(Selection::Cluster)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-members"),
             "",
-            UiChange::ShowPanel(Panel::Members),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Members)),
         ),
-        playback_item(
+    ]
+}
+
+fn playback_commands() -> Vec<CommandItem> {
+    vec![
+        view_item(
             &command_name!("command-play"),
             "Space",
-            PlaybackCommand::Toggle,
+            UiCommand::Playback(PlaybackCommand::Toggle),
         ),
-        playback_item(
+        view_item(
             &command_name!("command-forward"),
             "→",
-            PlaybackCommand::Forward,
+            UiCommand::Playback(PlaybackCommand::Forward),
         ),
-        playback_item(&command_name!("command-back"), "←", PlaybackCommand::Back),
-        playback_item(
+        view_item(
+            &command_name!("command-back"),
+            "←",
+            UiCommand::Playback(PlaybackCommand::Back),
+        ),
+        view_item(
             &command_name!("command-next-change"),
             ".",
-            PlaybackCommand::NextChange,
+            UiCommand::Playback(PlaybackCommand::NextChange),
         ),
-        playback_item(
+        view_item(
             &command_name!("command-first"),
             "Home",
-            PlaybackCommand::First,
+            UiCommand::Playback(PlaybackCommand::First),
         ),
-        playback_item(
+        view_item(
             &command_name!("command-latest"),
             "End",
-            PlaybackCommand::Latest,
+            UiCommand::Playback(PlaybackCommand::Latest),
         ),
-        playback_item(
+        view_item(
             &command_name!("command-faster"),
             "]",
-            PlaybackCommand::Faster,
+            UiCommand::Playback(PlaybackCommand::Faster),
         ),
-        playback_item(
+        view_item(
             &command_name!("command-slower"),
             "[",
-            PlaybackCommand::Slower,
+            UiCommand::Playback(PlaybackCommand::Slower),
         ),
-        ui_item(
+    ]
+}
+
+fn navigation_commands() -> Vec<CommandItem> {
+    vec![
+        view_item(
             &command_name!("command-learn"),
             "",
-            UiChange::SwitchTab(Tab::Learn),
+            UiCommand::Ui(UiChange::SwitchTab(Tab::Learn)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-explore"),
             "",
-            UiChange::SwitchTab(Tab::Explore),
+            UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-break-it"),
             "",
-            UiChange::SwitchTab(Tab::BreakIt),
+            UiCommand::Ui(UiChange::SwitchTab(Tab::BreakIt)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-labs"),
             "",
-            UiChange::SwitchTab(Tab::Labs),
+            UiCommand::Ui(UiChange::SwitchTab(Tab::Labs)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-contents"),
             "",
-            UiChange::OpenDialog(Dialog::Contents),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Contents)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-recap"),
             "",
-            UiChange::OpenDialog(Dialog::Recap),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Recap)),
         ),
-        ui_item(
+    ]
+}
+
+fn view_commands() -> Vec<CommandItem> {
+    vec![
+        view_item(
             &command_name!("command-cluster"),
             "",
-            UiChange::SetMainView(MainView::Cluster),
+            UiCommand::Ui(UiChange::SetMainView(MainView::Cluster)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-sequence"),
             "V",
-            UiChange::SetMainView(MainView::Sequence),
+            UiCommand::Ui(UiChange::SetMainView(MainView::Sequence)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-events"),
             "",
-            UiChange::ShowPanel(Panel::Events),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Events)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-values"),
             "",
-            UiChange::ShowPanel(Panel::Values),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Values)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-requests"),
             "",
-            UiChange::ShowPanel(Panel::Requests),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Requests)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-pending"),
             "",
-            UiChange::ShowPanel(Panel::Next),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Next)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-properties"),
             "",
-            UiChange::ShowPanel(Panel::Properties),
+            UiCommand::Ui(UiChange::ShowPanel(Panel::Properties)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-presentation"),
             "F",
-            UiChange::TogglePresentation,
+            UiCommand::Ui(UiChange::TogglePresentation),
         ),
-        ui_item(
+    ]
+}
+
+fn run_commands() -> Vec<CommandItem> {
+    vec![
+        view_item(
             &command_name!("command-share"),
             "S",
-            UiChange::OpenDialog(Dialog::Share),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)),
         ),
-        ui_item(
+        view_item(
             &command_name!("command-edit"),
             "E",
-            UiChange::OpenDialog(Dialog::Edit),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Edit)),
         ),
         view_item(
             &command_name!("command-again"),
@@ -195,27 +229,43 @@ pub fn global_commands() -> Vec<CommandItem> {
             "Shift+R",
             UiCommand::Restart { new_seed: true },
         ),
-        ui_item(
+        view_item(
             &command_name!("command-open-recording"),
             "",
-            UiChange::OpenDialog(Dialog::Recordings),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Recordings)),
         ),
         view_item(
             &command_name!("command-close-recording"),
             "",
             UiCommand::CloseRecording,
         ),
+    ]
+}
+
+fn theme_and_help_commands() -> Vec<CommandItem> {
+    vec![
         view_item(&command_name!("command-theme"), "", UiCommand::CycleTheme),
         view_item(&command_name!("command-docs"), "", UiCommand::OpenDocs),
-        ui_item(
+        view_item(
             &command_name!("command-help"),
             "?",
-            UiChange::OpenDialog(Dialog::Help),
+            UiCommand::Ui(UiChange::OpenDialog(Dialog::Help)),
         ),
     ]
 }
 
+fn action_item(label: &CommandName, shortcut: &'static str, command: UiCommand) -> CommandItem {
+    CommandItem::new(label, shortcut, CommandCategory::Action, command)
+}
+
+fn view_item(label: &CommandName, shortcut: &'static str, command: UiCommand) -> CommandItem {
+    CommandItem::new(label, shortcut, CommandCategory::View, command)
+}
+
 /// Returns the global commands with these names, in the order of `names`.
+///
+/// Names are compared by their translated labels, so the labels of the global commands must be
+/// distinct in every language. A name without a match is skipped.
 pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
     let all = global_commands();
     names

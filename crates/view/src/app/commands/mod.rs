@@ -262,16 +262,6 @@ impl CommandItem {
             command,
         }
     }
-
-    /// Creates an item that applies `actions` to the cluster.
-    fn act(
-        label: &CommandName,
-        shortcut: &'static str,
-        actions: impl IntoIterator<Item = Action>,
-    ) -> CommandItem {
-        let command = UiCommand::Act(actions.into_iter().collect());
-        CommandItem::new(label, shortcut, CommandCategory::Action, command)
-    }
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use crate::timeline::{Clip, Speed};
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct EmbedSettings {
-    /// The scenario.
+    /// The scenario. If there is a `recording`, this is only a placeholder: an empty text.
     pub source: ScenarioSource,
     /// The recording to play instead of the scenario: the key of an example, or
     /// [`RECORDING_FILE`](super::RECORDING_FILE) if the element sends it.
@@ -29,7 +29,7 @@ pub struct EmbedSettings {
     pub link: Option<ShareLink>,
     /// A seed that overrides the scenario's.
     pub seed: Option<u64>,
-    /// Start time.
+    /// The start time, or zero if the URL has none.
     pub start: Time,
     /// The event count at the start, if the start was given as a caption.
     pub start_moment: Option<u64>,
@@ -83,30 +83,30 @@ pub async fn decode_embed_with_pauses(
     fragment: &str,
     mut pause: impl AsyncFnMut(),
 ) -> Result<EmbedSettings, LinkError> {
-    let mut pairs = pairs(query.trim_start_matches('?'))?;
-    pairs.extend(super::pairs(fragment.trim_start_matches('#'))?);
+    let mut parameters = pairs(query.trim_start_matches('?'))?;
+    parameters.extend(pairs(fragment.trim_start_matches('#'))?);
 
     // Only a share link has a version.
-    let link = match value(&pairs, "v") {
+    let link = match value(&parameters, "v") {
         Some(_) => Some(decode(fragment)?),
         None => None,
     };
 
-    // A recording is loaded later, and brings its own scenario.
-    let recording = value(&pairs, RECORDING_PARAMETER).map(shorten);
+    // The key is not validated here, only limited in length: a longer one is cut off.
+    let recording = value(&parameters, RECORDING_PARAMETER).map(shorten);
     let (source, scenario) = match recording {
-        Some(_) => (ScenarioSource::Text(String::new()), Scenario::default()),
-        None => source(&pairs)?,
+        Some(_) => recording_placeholder(),
+        None => source(&parameters)?,
     };
     let scenario = Arc::new(scenario);
-    let seed = number(&pairs, "seed", u64::MAX)?;
+    let seed = number(&parameters, "seed", u64::MAX)?;
 
     // `start` and `end` may name captions, whose times only a run can tell.
     let mut run = match &link {
         Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
         None => Run::new(Arc::clone(&scenario), seed.unwrap_or(scenario.seed)),
     };
-    let range = range(&pairs, link.as_ref(), &mut run, &mut pause).await?;
+    let range = parse_or_seek_range(&parameters, link.as_ref(), &mut run, &mut pause).await?;
 
     Ok(EmbedSettings {
         source,
@@ -117,13 +117,20 @@ pub async fn decode_embed_with_pauses(
         start_moment: range.start.moment,
         end: range.end,
         looping: range.looping,
-        speed: speed(&pairs, &scenario)?,
-        theme: theme(&pairs)?,
-        embedding: embedding(&pairs, &scenario)?,
+        speed: speed(&parameters, &scenario)?,
+        theme: theme(&parameters)?,
+        embedding: embedding(&parameters, &scenario)?,
     })
 }
 
-async fn range(
+/// Returns a stand-in for the scenario of a recording, which is loaded only after the URL has been
+/// decoded. The other parameters are therefore resolved against the default scenario.
+fn recording_placeholder() -> (ScenarioSource, Scenario) {
+    (ScenarioSource::Text(String::new()), Scenario::default())
+}
+
+/// Resolves `start`, `end` and `loop`. Simulates `run` to find each bound that names a caption.
+async fn parse_or_seek_range(
     pairs: &Pairs,
     link: Option<&ShareLink>,
     run: &mut Run,
@@ -131,16 +138,19 @@ async fn range(
 ) -> Result<PlaybackRange, LinkError> {
     // The search for a caption advances `run`, so the one for `end` continues where `start` was
     // found.
-    let start = bound(pairs, "start", run, pause).await?.unwrap_or_default();
+    let start = parse_or_seek_bound(pairs, "start", run, pause)
+        .await?
+        .unwrap_or_default();
     let looping = flag(pairs, "loop").unwrap_or(false);
-    let end = match bound(pairs, "end", run, pause).await? {
+    let end = match parse_or_seek_bound(pairs, "end", run, pause).await? {
         Some(end) => Some(end.time),
         // A loop needs an end, but the length of a recording is not known yet.
         None if looping && !has_recording(pairs) => Some(run.scenario().until),
         None => None,
     };
 
-    // Without a `start`, a share link opens at its own playhead.
+    // A `start` at time zero counts as no `start`: in both cases, `end` must follow the playhead of
+    // the share link, if there is one.
     let initial_us = match link {
         Some(link) if start.time == Time(0) => link.time_us,
         _ => start.time.0,
@@ -160,8 +170,9 @@ async fn range(
     })
 }
 
-/// Parses a time, or the first words of a caption. For a caption, advances `run` to it.
-async fn bound(
+/// Resolves the parameter `name`, which is a time or the first words of a caption. For a caption,
+/// simulates `run` until it appears, and leaves the playhead there.
+async fn parse_or_seek_bound(
     pairs: &Pairs,
     name: &str,
     run: &mut Run,
