@@ -22,7 +22,7 @@ pub(crate) const FRAME_MS: u32 = 50;
 const MAX_WAIT_MS: u32 = 60_000;
 
 const CLUSTER_CSS: &str = include_str!("../../../crates/view/src/cluster/cluster.css");
-const STYLE_CSS: &str = include!("../../../static/style/parts.rs");
+const STYLE_CSS: &str = include!("../../../static/style/parts.in");
 const EMBED_CSS: &str = concat!(
     include_str!("../../../static/embed.css"),
     include_str!("../../../static/figure.css")

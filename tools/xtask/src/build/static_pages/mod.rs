@@ -26,7 +26,7 @@ const LISTS: [(&str, &str); 5] = [
 ];
 const NOT_FOUND: &str = "404.html";
 /// The parts in `static/style/`, joined so that a browser needs only one request.
-const STYLE_SHEET: &str = include!("../../../../../static/style/parts.rs");
+const STYLE_SHEET: &str = include!("../../../../../static/style/parts.in");
 const ARTICLE: &str = "static/article";
 const QUESTIONS: &str = "static/questions";
 /// The folder with the scenarios of all figures, both in the site and in the npm package.
