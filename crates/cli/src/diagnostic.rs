@@ -9,7 +9,8 @@ use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_scenario::{Expected, ParseError, SyntaxElement};
 use raftworks_view::markup::escape;
 
-use crate::input::BYTE_ORDER_MARK;
+/// The mark with which some editors start a UTF-8 file.
+pub(crate) const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// An error at a position in a file or in a command-line argument.
 pub(crate) struct Diagnostic<'a> {

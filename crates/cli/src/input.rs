@@ -10,13 +10,10 @@ use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
 use raftworks_sim::{PROTECTIONS, Protection};
 
 use crate::built_in;
-use crate::diagnostic::{self, with_help};
+use crate::diagnostic::{self, BYTE_ORDER_MARK, with_help};
 
 /// The file name that selects standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";
-
-/// The mark with which some editors start a UTF-8 file.
-pub(crate) const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// Reads and parses a scenario file, or else the built-in scenario of that name.
 pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {

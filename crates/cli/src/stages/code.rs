@@ -99,7 +99,7 @@ pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> 
     // lets `Script::load` report a file as too large.
     let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
     let source = source
-        .strip_prefix(input::BYTE_ORDER_MARK)
+        .strip_prefix(crate::diagnostic::BYTE_ORDER_MARK)
         .unwrap_or(&source);
     Ok(Subject::script(input::name(path), source.to_owned()))
 }
