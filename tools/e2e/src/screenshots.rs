@@ -1,7 +1,7 @@
 //! Takes screenshots of every view of the playground for manual review, and the screenshots
-//! shown in the README.
+//! shown in the README and the book.
 //!
-//! Each README screenshot is stored with its visible text and control names. Before a release, the
+//! Each of the latter is stored with its visible text and control names. Before a release, the
 //! campaign compares those with the current playground. Both steps need the font Inter.
 
 use std::path::{Path, PathBuf};
@@ -14,12 +14,14 @@ use crate::ui_states::VIEWS;
 /// The width and height of a laptop, a tablet and a phone, in CSS pixels.
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 
-/// The README's screenshots: the name of the view, and whether the theme is dark.
-const README: [(&str, bool); 4] = [
+/// The screenshots of the README and the book: the name of the view, and whether the theme is dark.
+const README: [(&str, bool); 6] = [
     ("explore", false),
     ("build-failure", false),
     ("recording", false),
     ("two-leaders", true),
+    ("crdt", false),
+    ("fault-tolerance", false),
 ];
 
 fn readme_file(view: &str, extension: &str) -> PathBuf {
@@ -83,6 +85,7 @@ pub(crate) fn check_readme(dist: &Path) -> TestResult {
     Ok(())
 }
 
+/// Returns the lines of `text` that `other` lacks, joined into one.
 fn lines_only_in(text: &str, other: &str) -> String {
     text.lines()
         .filter(|line| !other.lines().any(|other_line| other_line == *line))
