@@ -7,14 +7,8 @@ use std::fmt::{self, Write as _};
 ///
 /// Settings never change. Times are irrelevant because the model can fire any timer in any state.
 pub fn fingerprint_of(value: &impl fmt::Debug) -> u64 {
-    fingerprint_ignoring(value, IgnoredFields::Times)
-}
-
-/// Like [`fingerprint_of`], with a choice of the numeric fields to leave out.
-pub fn fingerprint_ignoring(value: &impl fmt::Debug, ignored: IgnoredFields) -> u64 {
     let mut hasher = DebugHasher {
         hash: FNV_OFFSET_BASIS,
-        ignored,
         skip: SkipState::Nothing,
         recent_bytes: 0,
     };
@@ -22,26 +16,18 @@ pub fn fingerprint_ignoring(value: &impl fmt::Debug, ignored: IgnoredFields) -> 
     hasher.hash
 }
 
-/// Numeric fields to exclude from a fingerprint.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum IgnoredFields {
-    Times,
-    TimesAndWriteIds,
-}
-
 const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
 /// 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing.
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Hasher for `Debug` output that skips `Config { … }` and the numbers in `Time(…)`,
-/// `timeout_us: …`, `draws: …` and optionally `WriteId(…)`.
+/// `timeout_us: …` and `draws: …`.
 ///
 /// It recognizes these markers only at the end of a `write_str` call, which is where derived
 /// `Debug` implementations put them. If that changes, nothing is skipped and the checker visits
 /// more states than necessary, but stays sound.
 struct DebugHasher {
     hash: u64,
-    ignored: IgnoredFields,
     skip: SkipState,
     /// Last eight bytes hashed, in big-endian order.
     recent_bytes: u64,
@@ -92,17 +78,11 @@ impl DebugHasher {
         const TIME: u64 = pack(b"Time(");
         const TIMEOUT_US: u64 = pack(b"ut_us: ");
         const RNG_DRAWS: u64 = pack(b"draws: ");
-        const WRITE: u64 = pack(b"WriteId(");
         const CONFIG: u64 = pack(b"onfig { ");
 
         let last = |bytes: u32| self.recent_bytes & (u64::MAX >> (64 - 8 * bytes));
         match self.recent_bytes as u8 {
             b'(' if last(5) == TIME => SkipState::Digits,
-            b'(' if self.recent_bytes == WRITE
-                && self.ignored == IgnoredFields::TimesAndWriteIds =>
-            {
-                SkipState::Digits
-            }
             b' ' if [TIMEOUT_US, RNG_DRAWS].contains(&last(7)) => SkipState::Digits,
             b' ' if self.recent_bytes == CONFIG => SkipState::Braces(1),
             _ => SkipState::Nothing,

@@ -9,7 +9,7 @@ use raftworks_core::{
     Config, Configuration, Entry, HardState, Index, Message, Output, Saved, Server, Time, WriteId,
 };
 
-use crate::fingerprint::{IgnoredFields, fingerprint_ignoring, fingerprint_of};
+use crate::fingerprint::fingerprint_of;
 
 /// A state machine command. The model uses one byte.
 pub type Command = Vec<u8>;
@@ -30,8 +30,6 @@ struct PendingWrite {
 pub enum DiskMode {
     /// A write becomes durable, and is acknowledged, in a later transition.
     Slow,
-    /// A write becomes durable and is acknowledged immediately.
-    Instant,
     /// A write is acknowledged immediately but becomes durable only in a later transition.
     Lying,
 }
@@ -144,10 +142,6 @@ impl Node {
         let id = write.id;
         match self.disk_mode {
             DiskMode::Slow => self.pending_writes.push_back(write),
-            DiskMode::Instant => {
-                self.persist(&write);
-                self.acknowledge(id);
-            }
             DiskMode::Lying => {
                 self.pending_writes.push_back(write);
                 self.acknowledge(id);
@@ -186,11 +180,7 @@ impl Node {
         }
 
         let state = (&self.server, &self.disk, &self.pending_writes);
-        self.fingerprint = match self.disk_mode {
-            // No write is ever pending, so write IDs cannot affect future behavior.
-            DiskMode::Instant => fingerprint_ignoring(&state, IgnoredFields::TimesAndWriteIds),
-            DiskMode::Slow | DiskMode::Lying => fingerprint_of(&state),
-        };
+        self.fingerprint = fingerprint_of(&state);
         effects
     }
 }
