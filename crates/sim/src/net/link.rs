@@ -139,11 +139,15 @@ impl Link {
         was_cut || was_flapping
     }
 
-    /// Starts flapping, with a period that begins at `now`. Returns whether the duty cycle is new.
+    /// Starts flapping, with a period that begins at `now`. Returns whether the link changed.
     pub(crate) fn start_flapping(&mut self, duty_cycle: DutyCycle, now: Time) -> bool {
-        let previous = self.flaps.replace((duty_cycle, now));
+        if self.flaps.is_some_and(|(current, _)| current == duty_cycle) {
+            return false;
+        }
+
+        self.flaps = Some((duty_cycle, now));
         self.refresh_fast_path();
-        previous.is_none_or(|(previous, _)| previous != duty_cycle)
+        true
     }
 
     pub(crate) fn stop_flapping(&mut self) -> bool {

@@ -50,8 +50,11 @@ fn flapping_link_follows_its_duty_cycle() {
     let link = format!("{leader} -> {follower}");
 
     assert_applied(&mut run, &format!("flap {link} every 100ms up 70%"));
-    assert_no_effect(&mut run, &format!("flap {link} every 100ms up 70%"));
     let now = run.world().now().0;
+
+    // Repeating the command must not restart the period.
+    run.seek_time(Time(now + 30_000));
+    assert_no_effect(&mut run, &format!("flap {link} every 100ms up 70%"));
     let up = |us: u64| {
         !run.world()
             .link(leader, follower)
