@@ -22,7 +22,8 @@ pub enum Fault {
         /// The receiving servers.
         to: Selector,
     },
-    /// Undoes [`Fault::Clog`], releasing all held messages in the order in which they were sent.
+    /// Undoes [`Fault::Clog`], releasing all held messages. Unless the network reorders messages,
+    /// they arrive in the order in which they were sent.
     Unclog {
         /// The sending servers.
         from: Selector,

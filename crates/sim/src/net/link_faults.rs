@@ -6,7 +6,7 @@
 //! in a partition, the first group holds the senders and the second the receivers. A method that
 //! returns `bool` reports whether any link changed, so that an action without effect is skipped.
 
-use raftworks_core::{ServerId, Time};
+use raftworks_core::ServerId;
 
 use crate::action::{DutyCycle, Topology};
 use crate::context::Context;
@@ -14,6 +14,7 @@ use crate::kv::ClientId;
 use crate::message::{Address, DeliveryOutcome, MessageId};
 use crate::net::Network;
 use crate::net::link::Link;
+use crate::net::queue::ordering_key;
 use crate::rng::Purpose;
 use crate::settings::LinkChange;
 
@@ -186,24 +187,33 @@ impl Network {
         let was_clogged = link.unclog();
         let is_cut = link.is_cut(cx.now);
 
-        let mut held: Vec<(Time, MessageId, u32)> = Vec::new();
+        // Sort by the sending event, because an earlier release may have shifted `sent_at`.
+        let mut held: Vec<(u64, MessageId, u32)> = Vec::new();
         for slot in self.slots_on(from, to) {
             if let Some(message) = self.queue.get(slot)
                 && message.clogged
             {
-                held.push((message.sent_at, message.id, slot));
+                held.push((message.sent_in, message.id, slot));
             }
         }
         held.sort_unstable();
 
         let mut previous_arrival = cx.now;
-        for (_, _, slot) in held {
+        let mut previous_key = 0;
+        for (_, id, slot) in held {
             let Some(message) = self.queue.get_mut(slot) else {
                 continue;
             };
             message.release(cx.now);
+
+            // Simultaneous messages are delivered by key, so a lower key needs a later instant.
+            let key = ordering_key(id);
+            if key < previous_key && !cx.settings.reorder {
+                previous_arrival = previous_arrival.after_us(1);
+            }
             message.arrives_at = message.arrives_at.max(previous_arrival);
             previous_arrival = message.arrives_at;
+            previous_key = key;
 
             if is_cut {
                 message.outcome = DeliveryOutcome::Cut;

@@ -44,6 +44,44 @@ fn a_clogged_link_holds_everything_and_bursts_in_order() {
 }
 
 #[test]
+fn unclogging_keeps_messages_of_different_kinds_in_order() {
+    let mut run = run_to("servers 3\nlatency 5ms\n", 1_000_000);
+    let (leader, follower) = leader_and_follower(&run);
+
+    // A heartbeat gets stuck, and then a RequestVote from the same server.
+    assert_applied(&mut run, &format!("clog {leader} -> {follower}"));
+    run.seek_time(Time(1_060_000));
+    for verb in ["crash", "restart", "timeout"] {
+        assert_applied(&mut run, &format!("{verb} {leader}"));
+    }
+    step_until(&mut run, "a RequestVote", |run| {
+        let held = in_flight_on_link(run, leader, follower);
+        held.iter()
+            .any(|flight| flight.id.kind == MessageKind::RequestVote)
+    });
+
+    let mut held = in_flight_on_link(&run, leader, follower);
+    held.sort_by_key(|flight| flight.sent_at);
+    let sent: Vec<_> = held.iter().map(|flight| flight.id).collect();
+    assert_eq!(sent.first().unwrap().kind, MessageKind::AppendEntries);
+    assert_eq!(sent.last().unwrap().kind, MessageKind::RequestVote);
+
+    // The order must survive a second clog too.
+    for verb in ["unclog", "clog", "unclog"] {
+        assert_applied(&mut run, &format!("{verb} {leader} -> {follower}"));
+    }
+    let mut delivered = Vec::new();
+    while let Some(event) = run.next_event_by(Time(1_100_000)) {
+        if let EventKind::Delivered { message, .. } = event.kind
+            && sent.contains(&message)
+        {
+            delivered.push(message);
+        }
+    }
+    assert_eq!(delivered, sent);
+}
+
+#[test]
 fn flapping_link_follows_its_duty_cycle() {
     let mut run = run_to("servers 2\nlatency 1ms\nheartbeat 10ms\n", 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
