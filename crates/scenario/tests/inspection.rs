@@ -205,3 +205,20 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let commits = run.event_index().unwrap().commits();
     assert!(commits.iter().all(|commit| commit.number < run.moment()));
 }
+
+#[test]
+fn a_repeating_step_is_unreached_only_if_it_starts_after_the_end() {
+    let mut run = run_of(
+        "servers 3
+         until 2s
+         at 100ms crash 1
+         then at 0s every 300ms timeout 2
+         at 1500ms restart 1
+         at 5s every 300ms timeout 3",
+    );
+    run.seek_time(Time(950_000));
+
+    let unreached = run.world().unreached_steps();
+    let lines: Vec<u32> = unreached.iter().map(|next| next.step.line).collect();
+    assert_eq!(lines, [5, 6]);
+}

@@ -210,23 +210,30 @@ impl ScenarioWorld {
         self.script.scheduler.upcoming(self.now())
     }
 
-    /// Returns the upcoming steps except those of `every` lines, which always have a next turn.
+    /// Returns the upcoming steps, except the next turns of those that repeat.
     pub fn unreached_steps(&self) -> Vec<UpcomingStep> {
         let mut steps = self.upcoming_steps();
-        steps.retain(|next| next.at.is_none() || !self.repeats(next.step.line));
+        steps.retain(|next| match (next.at, &next.step.when) {
+            (None, _) => true,
+            // Only the first turn can be scheduled after the end.
+            (Some(at), Schedule::Every { .. }) => at > self.scenario.until,
+            (Some(_), _) => !self.repeats(next.step.line),
+        });
         steps
     }
 
-    /// Returns whether the step on `line` repeats. A `then` line does if the line that starts its
-    /// chain does.
+    /// Returns whether the step on `line` uses `every`, or follows such a step with `then`.
     fn repeats(&self, line: u32) -> bool {
-        self.scenario
-            .steps
-            .iter()
-            .rev()
-            .skip_while(|step| step.line != line)
-            .find(|step| !step.then)
-            .is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
+        let backward = self.scenario.steps.iter().rev();
+        for step in backward.skip_while(|step| step.line != line) {
+            if matches!(step.when, Schedule::Every { .. }) {
+                return true;
+            }
+            if !step.then {
+                return false;
+            }
+        }
+        false
     }
 
     /// Returns the current caption, if any.
