@@ -7,6 +7,7 @@ use std::rc::Rc;
 use cases::Outcome;
 use raftworks_stages::api::{CallError, Crash, EffectKind, Limit};
 use raftworks_stages::check::{MAX_CALLS, Problem};
+use raftworks_stages::explain::{SourceLanguage, call_panel};
 use raftworks_stages::javascript::{
     Engine, EngineError, LoadError, MAX_SOURCE_BYTES, QuickJs, Script,
 };
@@ -174,6 +175,24 @@ fn a_file_may_not_exceed_the_size_limit() {
     let exporting = "export let a;\n".to_owned() + &"a = 1;\n".repeat(MAX_SOURCE_BYTES / 8);
     assert_eq!(load_error(&exporting), None);
     assert_eq!(load_error(&(spaces + " ")), Some(LoadError::TooLarge));
+}
+
+#[test]
+fn the_panel_shows_an_ellipsis_only_if_it_omits_an_effect() {
+    // The panel lists 16 distinct effects.
+    for (last_delay_ms, is_omitted) in [(16, false), (17, true)] {
+        let code = format!(
+            "for (let ms = 1; ms <= 16; ms++) setTimer('election', ms);
+             setTimer('election', {last_delay_ms});
+             throw new Error();"
+        );
+        let replay = failure(Stage::Election, &cases::source(&code));
+
+        let panel = call_panel(&replay, 0, SourceLanguage::JavaScript).unwrap();
+        let effects = panel.rows.iter().find(|row| row.label == "Effects");
+        let text = effects.unwrap().to_string();
+        assert_eq!(text.ends_with('…'), is_omitted, "{text}");
+    }
 }
 
 #[test]

@@ -202,13 +202,14 @@ fn effects_row(call: &Call) -> Option<PanelRow> {
         let Some(part) = describe_effect(call, &effect.kind) else {
             continue;
         };
+        if parts.contains(&part) {
+            continue;
+        }
         if parts.len() == MAX_EFFECTS {
             parts.push("…".to_owned());
             break;
         }
-        if !parts.contains(&part) {
-            parts.push(part);
-        }
+        parts.push(part);
     }
 
     if parts.is_empty() {
