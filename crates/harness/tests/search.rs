@@ -587,8 +587,9 @@ fn the_suggested_pattern_sets_the_failure_aside() {
         let report = harness.fuzz();
         let text = report.to_string();
         let seed = report.failure().unwrap().seed;
-        let (_, rest) = text.split_once("add `--set-aside '").expect(&text);
-        let (pattern, _) = rest.split_once("'`").unwrap();
+        let (_, rest) = text.split_once("add `--set-aside ").expect(&text);
+        let (quoted, _) = rest.split_once("` to search").unwrap();
+        let pattern = quoted.trim_matches('\'');
 
         let harness = harness.seeds(seed..seed + 1);
         let continued = harness.clone().ignore(pattern).fuzz();

@@ -164,7 +164,7 @@ fn one_bug_has_one_key_however_its_failures_are_worded() {
 
     let report = exits_with(1, &with_python(search));
     assert!(!report.contains("Failures:"), "{report}");
-    assert_contains(&report, &[&format!("--set-aside '{key}'")]);
+    assert_contains(&report, &[&format!("--set-aside {key}")]);
 
     let rest = with_python(&format!("{search} --set-aside {key} --json-lines a.jsonl"));
     let merged = raftworks(&["merge", &temp_path("a.jsonl")]);

@@ -128,7 +128,7 @@ impl Report {
 
         let pattern = &failure.key;
         let option = match self.run_command {
-            Some(_) => format!("--set-aside '{}'", pattern.replace('\'', r"'\''")),
+            Some(_) => format!("--set-aside {}", shell_quote(pattern.clone())),
             None => format!(".set_aside({pattern:?})"),
         };
         writeln!(f, "Continue:  add `{option}` to search past it")

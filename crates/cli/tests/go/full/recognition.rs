@@ -319,7 +319,7 @@ fn wrong_order_on_the_apply_channel_is_explained() {
                 "sent at raft.go:",
                 "Why it matters",
                 "Apply Order",
-                "--set-aside 'apply-order'",
+                "--set-aside apply-order",
             ],
         );
     }
