@@ -73,12 +73,12 @@ pub enum PanicOrigin {
 /// A *pattern* is one of the following:
 ///
 /// - The key, name or number of a property, or the word `liveness`, which matches every cause.
-/// - The [key](Failure::key) of a failure, such as `liveness/no-leader`, `apply-order` or
-///   `expectation`.
+/// - The [key](Failure::key) of a failure, such as `liveness/no-leader` or `apply-order`.
 /// - Any part of a panic's message or location. To match the first line whatever its numbers, write
 ///   `N` for each number or list of numbers.
 ///
-/// Hangs, unsupported settings and [errors](FailureKind::Error) are always reported.
+/// No pattern hides a hang, an unsupported setting, an [error](FailureKind::Error) or an unmet
+/// expectation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
