@@ -259,10 +259,8 @@ fn sigint_stops_cleanly() {
     );
     assert!(seeds >= 12, "{seeds}");
 
-    // An interrupted search passes only if it has run at least 200 seeds.
-    let is_inconclusive = seeds < 200;
-    assert_eq!(outcome["verdict"] == "inconclusive", is_inconclusive);
-    assert_eq!(output.status.code(), Some(i32::from(is_inconclusive)));
+    assert_eq!(outcome["verdict"], "inconclusive");
+    assert_eq!(output.status.code(), Some(1));
     assert!(!outcome["missing"].as_array().expect("gaps").is_empty());
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
 }
