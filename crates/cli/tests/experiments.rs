@@ -251,3 +251,18 @@ fn comparisons_warn_about_per_server_settings_that_take_precedence() {
     );
     assert!(!warnings.contains("pre-vote"), "{warnings}");
 }
+
+#[test]
+fn a_per_server_rule_takes_precedence_only_over_the_same_rule() {
+    let path = inline("servers 3; until 1s; server 2 rule one-vote off");
+
+    for (rule, warns) in [("one-vote", true), ("commit-own-term", false)] {
+        let variant = format!("rule {rule} off");
+        let output = raftworks(&["bench", &path, "--seeds", "0..1", "--compare", &variant]);
+        assert_eq!(
+            stderr(&output).contains("takes precedence"),
+            warns,
+            "{rule}"
+        );
+    }
+}

@@ -77,16 +77,22 @@ fn reject_seed(option: &str, overrides: &[String]) -> Result<(), String> {
 fn warn_about_shadowing(scenario: &Scenario, overrides: &[String]) {
     let lines = overrides.join(";");
     for &(id, custom) in &scenario.cluster.options.overrides {
-        let setting = Setting::Override(id, custom).to_string();
-
-        // `setting` reads `server N NAME VALUE`. An override reads `NAME VALUE`, possibly after
-        // the keyword `option`.
-        let name = setting.split(' ').nth(2);
-        let has_name = |line: &str| line.split_whitespace().find(|word| *word != "option") == name;
-        if lines.split(';').any(has_name) {
+        let shadowing = custom.to_string();
+        let is_shadowed = |line| setting_name(line) == setting_name(&shadowing);
+        if lines.split(';').any(is_shadowed) {
+            let setting = Setting::Override(id, custom);
             crate::output::warning(&format!(
                 "\"{setting}\" takes precedence over the values that are compared"
             ));
         }
     }
+}
+
+/// Returns the words that identify the setting in `line`, such as `heartbeat` or `rule one-vote`.
+fn setting_name(line: &str) -> Vec<&str> {
+    let mut words: Vec<&str> = line.split_whitespace().collect();
+    words.retain(|&word| word != "option");
+    let is_rule = words.first() == Some(&"rule");
+    words.truncate(if is_rule { 2 } else { 1 });
+    words
 }
