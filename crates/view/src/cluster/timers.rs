@@ -68,13 +68,7 @@ pub(super) fn election_deadline(host: &Host) -> Option<Time> {
     if !host.is_up() || node.is_leader() {
         return None;
     }
-
-    // An external node may wake up for many reasons, such as a periodic tick.
-    if node.is_external() {
-        node.timer()
-    } else {
-        node.deadline()
-    }
+    node.timer()
 }
 
 /// Returns the timeouts that the scenario will force at a known time.
@@ -167,6 +161,19 @@ mod tests {
             rings(run.world(), 1_000_000)[..],
             [0, 1..=10, 1..=10]
         ));
+    }
+
+    #[test]
+    fn a_pending_read_does_not_drain_the_ring() {
+        let text = format!(
+            "{SLOW_TIMERS}option read-timeout 1s\n\
+             at 1ms timeout 1\nat 100ms crash 1\nthen read x to 2\n"
+        );
+        let run = run_of(&text, 200_000);
+
+        let reader = run.world().hosts()[1].node();
+        assert!(reader.deadline() < reader.timer(), "the read expires first");
+        assert!(rings(run.world(), 200_000)[1] >= 9);
     }
 
     #[test]
