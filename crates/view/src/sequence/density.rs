@@ -13,7 +13,7 @@ use crate::markup::svg::Point;
 
 /// Width of a histogram bin, in pixels.
 const BIN_WIDTH: f64 = 2.0;
-/// Maximum number of events examined. Longer ranges are sampled at a fixed stride.
+/// Maximum number of events in the histograms. Longer ranges are sampled at a fixed stride.
 const MAX_SAMPLED_EVENTS: u64 = 150_000;
 /// Height of the tallest bar, as a fraction of a row.
 const MAX_BAR_FRACTION: f64 = 0.62;
@@ -45,7 +45,6 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
     let columns = (plot.width / BIN_WIDTH).ceil().max(1.0) as usize;
     let lane_count = plot.lanes().count();
     let mut bins = vec![Bin::default(); columns * lane_count];
-    let mut last_marks = vec![NO_MARK_X; lane_count + 1];
 
     let visible = plot.range();
     let stride = (visible.end - visible.start)
@@ -68,11 +67,17 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
             bin.term = bin.term.max(summary.term().0);
         }
 
-        draw_mark(list, plot, summary, x, &mut last_marks);
         number += stride;
     }
 
     draw_histograms(list, plot, &bins, columns);
+
+    // Sampling would miss rare events, so the markers need a pass over all of them.
+    let mut last_marks = vec![NO_MARK_X; lane_count + 1];
+    let summaries = visible.map_while(|number| plot.summary(number));
+    for summary in summaries.filter(|summary| has_mark(summary)) {
+        draw_mark(list, plot, summary, &mut last_marks);
+    }
 }
 
 /// `bins` holds `columns` bins for each lane in turn.
@@ -106,24 +111,26 @@ fn draw_histograms(list: &mut DisplayList, plot: &Plot<'_>, bins: &[Bin], column
     }
 }
 
+fn has_mark(summary: &EventSummary) -> bool {
+    let marked_flags = EventFlags::VIOLATION | EventFlags::LEADER;
+    summary.flags.intersects(marked_flags)
+        || matches!(
+            summary.tag,
+            EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
+        )
+}
+
 /// `last_marks` holds the x coordinate of each lane's previous marker, to avoid overlaps. Its final
 /// slot is for the events that have no lane.
 fn draw_mark(
     list: &mut DisplayList,
     plot: &Plot<'_>,
     summary: &EventSummary,
-    x: f64,
     last_marks: &mut [f64],
 ) {
+    let x = plot.x_at(summary.time);
     let is_violation = summary.flags.intersects(EventFlags::VIOLATION);
     let is_new_leader = summary.flags.intersects(EventFlags::LEADER);
-    let has_marked_tag = matches!(
-        summary.tag,
-        EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
-    );
-    if !(is_violation || is_new_leader || has_marked_tag) {
-        return;
-    }
 
     let cluster_slot = last_marks.len() - 1;
     let slot = summary.lane().unwrap_or(cluster_slot).min(cluster_slot);

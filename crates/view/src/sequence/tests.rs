@@ -170,6 +170,30 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
 }
 
 #[test]
+fn a_sampled_plot_marks_every_crash_and_restart() {
+    let text = "servers 5\nserver 2 campaign off\nclient pause 0ms\nclient pause 0ms\nuntil 600s\n\
+                at 1s every 6s crash 2\nthen after 3s restart 2\n";
+    let mut run = run_of(text, 0);
+    run.seek(160_000);
+    let mut window = ViewWindow::default();
+    window.fit(run.frontier_time().0 as f64);
+    let plot = plot(&run, window);
+
+    let summaries = plot.event_index.summaries().iter();
+    let faults = summaries
+        .filter(|summary| matches!(summary.tag, EventTag::Crash | EventTag::Restart))
+        .count();
+    assert!(faults >= 10, "{faults}");
+
+    let list = render(&plot);
+    let ticks = list
+        .batches()
+        .iter()
+        .find(|(style, _)| style.layer == Layer::Markers && style.paint == Paint::Ink);
+    assert_eq!(ticks.map(|(_, shapes)| shapes.len()), Some(faults));
+}
+
+#[test]
 fn future_is_dimmed_and_in_flight_messages_are_drawn() {
     let mut run = run_of(FAULTS, 2_000_000);
     run.seek_time(Time(300_000));
