@@ -2,7 +2,7 @@
 //!
 //! `web/npm/bundle.mjs` writes them to `web/npm/public/`, which Trunk copies into the playground.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use crate::TaskResult;
@@ -37,13 +37,22 @@ pub(crate) fn build() -> TaskResult {
 
 /// Returns the time of the latest change to the sources of the bundles.
 pub(crate) fn last_change() -> Option<SystemTime> {
-    std::fs::read_dir(PACKAGE)
-        .ok()?
-        .flatten()
-        .map(|entry| entry.path())
-        .filter(|path| path.is_file())
-        .filter_map(|file| modified(&file))
-        .max()
+    let sources = sources(Path::new(PACKAGE));
+    sources.iter().filter_map(|file| modified(file)).max()
+}
+
+/// Lists the files below `folder`, except the installed packages and the bundles themselves.
+fn sources(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
+        let path = entry.path();
+        if path.is_file() {
+            files.push(path);
+        } else if !path.ends_with("node_modules") && !path.ends_with("public") {
+            files.extend(sources(&path));
+        }
+    }
+    files
 }
 
 /// Returns whether the file is one of the bundles, which are already optimized.
@@ -68,6 +77,18 @@ fn modified(path: &Path) -> Option<SystemTime> {
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+
+    #[test]
+    fn the_sources_include_subfolders_but_not_the_bundles() {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let sources = sources(&root.join(PACKAGE));
+
+        assert!(sources.iter().any(|file| file.ends_with("bundle.mjs")));
+        assert!(sources.iter().any(|file| file.ends_with("editor/marks.js")));
+        assert!(!sources.iter().any(|file| is_bundle(file)));
+    }
+
     #[test]
     fn every_package_is_locked_by_hash_and_names_no_registry() {
         let lock = include_str!("../../../../web/npm/package-lock.json");
