@@ -28,7 +28,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             state.voted_for = None;
         }
         if !self.config.rule_enabled(Rule::SaveTerm) {
-            // A restart then knows only the term that its log shows.
+            // A restart then forgets any term that never reached the log.
             state = HardState {
                 term: self.log.last().term,
                 voted_for: None,

@@ -45,8 +45,7 @@ struct PendingWrite {
     /// Last log index that this write makes durable, or zero if it leaves the log alone. Lowered if
     /// the log is truncated in the meantime.
     last_index: Index,
-    /// Last index of the snapshot that this write installs, or zero. `stable` takes the maximum
-    /// with these two indexes, so a zero has no effect.
+    /// Last index of the snapshot that this write installs, or zero.
     installs: Index,
     /// Last index of the locally taken snapshot that this write makes current, if any.
     takes: Option<Index>,

@@ -70,7 +70,7 @@ struct Tally {
     /// Total number of votes needed to win.
     needed: u64,
     has_won: bool,
-    /// Whether there are at least half as many refusals as voters.
+    /// Whether there are at least half as many refusals as voters (incoming voters, if joint).
     half_refused: bool,
 }
 
@@ -239,7 +239,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Records an election that is probably lost: once, however many more refusals arrive.
+    /// Raises the backoff for an election that is probably lost, at most once per election.
     fn back_off(&mut self) {
         if !self.refused_by_half {
             self.refused_by_half = true;
@@ -436,8 +436,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.consider_campaigning(refusal);
     }
 
-    /// Delays our next election if we are not a voter, and refused a candidate with an up-to-date
-    /// log only because we had already voted for ourselves.
+    /// Restarts our election timer if we are not a voter, and refused a candidate with an
+    /// up-to-date log only because we had already voted for ourselves.
     ///
     /// A candidate that is not a voter may be unable to reach a quorum. By voting for itself term
     /// after term, it could block the only server that can win.

@@ -2,8 +2,8 @@
 //!
 //! Most entries hold a command for the application's state machine, such as `x = 7`. The
 //! application chooses the type, and implements [`Command`] for it. Raft adds entries of its own: a
-//! no-op at the start of each leader's term (§8), and a configuration for each membership change
-//! (§6). All of them are replicated and committed in the same way.
+//! no-op at the start of each leader's term (§8), and configurations for membership changes (§6).
+//! All of them are replicated and committed in the same way.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

@@ -64,14 +64,15 @@ impl<C> Saved<C> {
     /// 1. Make sure that the missing servers stay down. If a quorum of them returned, it would
     ///    elect its own leader and cause split brain.
     /// 2. Stop the surviving servers and choose the one with the [most up-to-date
-    ///    log](Saved::last). Only that server can be elected.
+    ///    log](Saved::last). It must be able to lead, because the new entry will put its log ahead
+    ///    of all others.
     /// 3. Call this method for that server only, and persist the write, including its
-    ///    [compaction](Write::compact). `members` must include the server.
+    ///    [compaction](Write::compact). `members` must include the server as a voter.
     /// 4. Restart the survivors. They, and any new servers, receive the configuration from the
     ///    chosen server.
     ///
-    /// If you choose a server that lacks an entry which another survivor knows to be committed,
-    /// that survivor refuses the new log with
+    /// If you choose a server that lacks an entry which another survivor still knows to be
+    /// committed after its restart, that survivor refuses the new log with
     /// [`ConflictsWithCommitted`](crate::ReceiveError::ConflictsWithCommitted), and may keep
     /// starting elections. Stop it, save any data that you need from it, and
     /// [remove](crate::Change::Remove) it. Then erase its disk and add it under a new ID. If the
@@ -134,8 +135,8 @@ impl<C> Saved<C> {
         Ok((write, entry))
     }
 
-    /// Completes `members` with their addresses from the latest configuration, and locks out every
-    /// other server that a known configuration includes or has locked out.
+    /// Completes `members` with addresses from the latest members (the incoming ones, if joint),
+    /// and locks out every other server that a known configuration includes or has locked out.
     fn lock_out_former_members(
         &self,
         initial_configuration: &Configuration,

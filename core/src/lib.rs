@@ -1,9 +1,9 @@
 //! A sans-IO implementation of the [Raft] consensus algorithm.
 //!
-//! Raft keeps a log of commands consistent across a cluster, as long as a majority of the servers
-//! can communicate. This crate implements leader election, log replication, snapshots, membership
-//! changes, leadership transfer and linearizable reads. You provide the network, the storage and
-//! the state machine that the commands are applied to.
+//! Raft keeps a log of commands consistent across a cluster, and makes progress as long as a
+//! majority of the servers can communicate. This crate implements leader election, log replication,
+//! snapshots, membership changes, leadership transfer and linearizable reads. You provide the
+//! network, the storage and the state machine that the commands are applied to.
 //!
 //! A [`Server`] performs no I/O, spawns no threads and never reads a clock, so it works with any
 //! runtime. It is also deterministic: the same seed and inputs always produce the same outputs. The
@@ -47,7 +47,7 @@
 //! Finally, sleep until the next event or until [`Server::deadline`]. There is no periodic tick.
 //!
 //! **Pass in all available inputs before you poll.** The server batches them into one write and one
-//! message per follower, which can double throughput.
+//! message per follower, which saves work for each command.
 //!
 //! Writes are asynchronous, so you can keep passing in inputs while the disk is busy, and one
 //! `fsync` can cover many writes. The server holds back anything that depends on a write, such as a

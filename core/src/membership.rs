@@ -409,10 +409,10 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Lets a learner or a removed server campaign if it has just refused a candidate that
     /// considers it a voter.
     ///
-    /// The candidate's log is older than ours, but has an entry that makes us a voter. We lack that
-    /// entry, and it may never be committed. This can block the other servers: the candidate may
-    /// need our vote, which we refuse, while the servers without the entry need the candidate's
-    /// vote. We may then be the only server that can win.
+    /// The candidate's log is older than ours, but may have an entry that we lack, which makes us a
+    /// voter and may never be committed. This can block the other servers: the candidate may need
+    /// our vote, which we refuse, while the servers without the entry need the candidate's vote. We
+    /// may then be the only server that can win.
     ///
     /// This does not apply if the candidate's log is a prefix of ours. It then has no entry that we
     /// lack, and is merely behind.

@@ -25,9 +25,9 @@
 //! # Lost requests
 //!
 //! Data is repeated only on evidence that it was lost. Silence is no evidence, because the link or
-//! the follower's disk may just be slow, and copies would make both slower. Instead, each heartbeat
-//! names the last entry that was sent. A follower that has not received that entry rejects the
-//! heartbeat, and only then does the leader send it again.
+//! the follower's disk may just be slow, and copies would make both slower. Instead, an ordinary
+//! heartbeat names the last entry that was sent. A follower that has not received that entry
+//! rejects the heartbeat, which tells the leader to send the entry again.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;

@@ -120,6 +120,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// - [`ReadRefusal::NotLeader`] if no leader is known, or for a lease read on a follower.
     /// - [`ReadRefusal::LeaseDisabled`], [`ReadRefusal::LeaseExpired`] or
     ///   [`ReadRefusal::LeadershipTransferred`] for a lease read on a leader without a valid lease.
+    ///   If the lease was lost to a transfer that has since been aborted, the read falls back to
+    ///   ReadIndex instead.
     pub fn read(&mut self, now: Time, kind: ReadKind) -> Result<ReadId, ReadRefusal> {
         self.set_now(now);
         if self.reads.len() as u64 >= self.config.max_pending_reads {

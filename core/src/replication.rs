@@ -74,7 +74,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// The command is not committed yet. Wait for [`Output::Apply`](crate::Output::Apply) to cover
     /// the returned index. If the entry there has the returned term, the command has succeeded. If
-    /// it has another term, the command was overwritten and will never take effect.
+    /// it has another term, the command was overwritten and will never take effect. If a restored
+    /// snapshot covers the index instead, this server cannot tell the outcome.
     ///
     /// # Errors
     ///
@@ -191,7 +192,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Schedules a heartbeat to every follower and restarts the heartbeat timer (§5.2).
     pub(crate) fn send_heartbeats(&mut self) {
         self.begin_round(Heartbeat::Periodic);
-        // A sole voter is its own quorum, and will get no reply that confirms the round.
+        // A sole voter is its own quorum, so it can confirm the round without any reply.
         self.confirm_round();
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
@@ -380,8 +381,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
 
-        // Entries that we have sent since that request may yet be lost, so they do not count
-        // (Figure 2).
+        // Entries that we have sent since the acknowledged request may yet be lost, so they do not
+        // count (Figure 2).
         let sent = follower.next_index().previous();
         let matched = if only_acknowledged {
             match_index

@@ -8,8 +8,8 @@
 //!        hears from a leader, or sees a higher term
 //! ```
 //!
-//! Every server starts as a follower. A role is never persisted, so that includes a leader that
-//! restarts. A candidate that times out starts another election. With PreVote, a server whose timer
+//! Every server starts as a follower. Roles are not persisted, so even a leader restarts as a
+//! follower. A candidate that times out starts another election. With PreVote, a server whose timer
 //! expires is a pre-candidate before it becomes a candidate (dissertation 9.6).
 
 use alloc::collections::VecDeque;

@@ -71,8 +71,8 @@ pub struct Server<C, O = ()> {
     pub(crate) committed_configuration_index: Index,
     /// Whether this server may start elections. Cached by `configuration_changed`.
     pub(crate) may_campaign: bool,
-    /// Whether a candidate with an older log treats this non-voter as a voter, based on an entry
-    /// that this server lacks.
+    /// Whether a candidate with an older log treats this non-voter as a voter, perhaps because of
+    /// an entry that this server lacks.
     pub(crate) counted_as_voter: bool,
     /// Whether a configuration seen since startup included this server. Truncating a configuration
     /// recomputes this from the ones that remain.

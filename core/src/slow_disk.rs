@@ -45,8 +45,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Acknowledges the durable part of the log up to `verified`, if a slow write is holding back
-    /// the full acknowledgment. A stuck follower stays silent, because its leader may need
-    /// replacing.
+    /// the full acknowledgment. Stops once the disk is stuck, so that CheckQuorum can depose a
+    /// leader that cannot commit without this follower.
     pub(crate) fn send_interim_ack(&mut self, leader: ServerId, verified: Index, round: Round) {
         let config = &self.config;
         let stuck_us = config

@@ -158,8 +158,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// `index` must be the last index that the state machine had actually applied. If entries are
     /// applied on another thread, that can be lower than [`Server::last_applied`]. The covered
-    /// entries are removed from the log, except for the last
-    /// [`trailing_entries`](crate::Config::trailing_entries).
+    /// entries are removed from the log, except for up to
+    /// [`trailing_entries`](crate::Config::trailing_entries) of the newest.
     ///
     /// Keep the data of the snapshots in [`Server::snapshots_in_use`], and of any that you are
     /// still creating. The previous snapshot stays in use until the write with
@@ -527,7 +527,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         incoming
     }
 
-    /// Queues writes for the contiguous buffered chunks, and installs the snapshot after its last.
+    /// Queues writes for the contiguous buffered chunks, and installs the snapshot once complete.
     fn write_chunks(&mut self, incoming: &mut IncomingSnapshot, leader: ServerId) -> WriteOutcome {
         while let Some(data) = incoming.take_next() {
             let snapshot = Arc::clone(&incoming.snapshot);

@@ -156,7 +156,7 @@ impl OutgoingSnapshot {
                 .is_some_and(|next| in_flight(next) < max_bytes)
     }
 
-    /// Selects the chunk to send in `round`, and records it as in flight.
+    /// Selects the chunk to send in `round`, and records its data as in flight.
     ///
     /// A lost chunk goes before a new one. If neither can be sent, this is the empty chunk at the
     /// end of the snapshot, which only asks the follower how much it has received.
@@ -212,9 +212,9 @@ impl OutgoingSnapshot {
             return was_paused;
         }
 
-        // `received` covers the contiguous chunks that arrived before the request being answered,
-        // however slow the follower's disk is. A chunk from an earlier round that it does not
-        // cover therefore counts as lost.
+        // `received` covers all that the follower had queued for writing when it handled the
+        // request. A chunk from an earlier round that it does not cover is therefore not just
+        // waiting for the disk, and counts as lost.
         self.in_flight.retain(|chunk| chunk.end > received);
         let is_lost = self
             .in_flight

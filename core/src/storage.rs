@@ -181,8 +181,8 @@ fn compare<C: Clone + PartialEq + Debug, E>(
         return differs("unfinished snapshot", &expected.partial, &found.partial);
     }
 
-    // A restarted server treats the entries up to `applied` as committed. In these writes, nothing
-    // beyond the snapshot is known to be committed, so the storage must not claim more.
+    // A restarted server treats the entries up to `applied` as committed. A write carries no commit
+    // index, so the storage cannot know that anything beyond the snapshot is committed.
     let covered = expected
         .snapshot
         .as_ref()
@@ -209,7 +209,7 @@ fn has_harmless_partial<C>(expected: &Saved<C>, found: &Saved<C>) -> bool {
         return true;
     }
 
-    // It may be shorter than what was written, because the leader resends the rest.
+    // A partial snapshot may be shorter than what was written, because the leader resends the rest.
     expected
         .partial
         .as_ref()

@@ -40,8 +40,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Starts transferring leadership to `target`.
     ///
     /// The leader refuses proposals during the transfer. If the target has not taken over within
-    /// the maximum election timeout, the transfer is aborted and the leader resumes normal
-    /// operation.
+    /// the maximum election timeout, the transfer is aborted and the leader accepts proposals
+    /// again.
     ///
     /// # Errors
     ///

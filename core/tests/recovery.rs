@@ -199,8 +199,8 @@ fn assert_catches_up(disk: &Saved<Bytes>) {
     assert_eq!(again.log().last(), theirs.last(), "{disk:?}");
 }
 
-/// Asserts that a server restarted from `disk` has a snapshot that fits its log and the committed
-/// history, and honors the messages that it `sent`.
+/// Asserts that a server restarted from `disk` honors the messages that it `sent`, and that any
+/// snapshot it has fits its log and the committed history.
 fn assert_restarts_soundly(disk: &Saved<Bytes>, sent: &[TestMessage]) {
     let server = Host::start(2, 3, disk.clone()).server;
     if let Some(covered) = server.snapshot().map(|snapshot| snapshot.last) {

@@ -1,4 +1,5 @@
-//! A cluster in which the test controls time, messages and disks, and which checks every output.
+//! A cluster in which the test controls time, messages and disks. It checks for conflicting applied
+//! entries, stale reads and two leaders in one term.
 
 use std::collections::BTreeMap;
 

@@ -41,7 +41,7 @@ enum MessageSpec {
         previous_index: RelativeValue,
         /// Whether the previous term is taken from the server's log.
         matches_log: bool,
-        /// The term increments between entries.
+        /// One element per entry, which is added to the preceding term.
         term_steps: Vec<u64>,
         well_formed: bool,
         commit: RelativeValue,
