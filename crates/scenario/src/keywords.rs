@@ -74,7 +74,7 @@ pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
     "members",
 ];
 
-/// Keywords that cannot be used as names, because they may appear in the same position.
+/// Keywords that cannot be used as names, in addition to the selectors.
 pub(super) const RESERVED: [&str; 19] = [
     "and",
     "by",
@@ -332,7 +332,6 @@ pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "n
 
 // Expectations.
 
-/// The first word of a [`Condition`](crate::Condition).
 #[derive(Clone, Copy)]
 pub(super) enum ConditionKeyword {
     Leader,
@@ -345,7 +344,7 @@ pub(super) enum ConditionKeyword {
     Response,
 }
 
-/// Keywords that start a condition other than `key=value`.
+/// Keywords that start a condition on the cluster's state, other than `key=value`.
 pub(super) const CONDITIONS: [(&str, ConditionKeyword); 8] = [
     ("leader", ConditionKeyword::Leader),
     ("commit", ConditionKeyword::Commit),
@@ -417,7 +416,7 @@ pub(super) enum GoalKeyword {
     Violates,
 }
 
-/// Keywords that start a condition that only a goal can have.
+/// Keywords that start a condition of a goal or setback, in addition to `CONDITIONS`.
 pub(super) const GOAL_CONDITIONS: [(&str, GoalKeyword); 9] = [
     ("when", GoalKeyword::When),
     ("leaders", GoalKeyword::Leaders),

@@ -18,6 +18,7 @@
 //! - [`leadership`]: the acting leader, and the servers that are available to it.
 //! - [`significant`]: the events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
+//! - `analysis`: explanations of a run, such as the causes of an event, and JSON reports.
 //! - [`replay`]: seekable runs, and their export as a scenario.
 //! - [`recording`]: saved runs of other Raft implementations.
 //!

@@ -244,9 +244,9 @@ impl Script {
     ) {
         let mut outlines: Vec<_> = groups.iter().map(|group| world.resolve(group)).collect();
 
-        // An embedded player uses a caption before an invitation as the label of the button, and
-        // keeps showing the previous caption. The label therefore inherits the previous caption's
-        // highlight and outlines, unless it has its own.
+        // A figure (an embed with one button) uses a caption before an invitation as the button's
+        // label, and keeps showing the previous caption. The label therefore inherits the previous
+        // caption's highlight and outlines, unless it has its own.
         if about.is_none()
             && outlines.is_empty()
             && self.is_between_caption_and_invitation(world)
@@ -327,7 +327,7 @@ impl Script {
 /// Returns whether `action` can stand in for `wanted`, given that they have the same verb.
 fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
     if let Some(target) = wanted.target() {
-        // A request that names no server goes to the one that the user's client takes for the
+        // If the action names no server, assume the one that the user's client takes for the
         // leader.
         let chosen = match action.target() {
             Some(selector) => world.resolve(&selector),
@@ -340,15 +340,15 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
         (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
         (Action::Change { change: wanted, .. }, Action::Change { change, .. }) => wanted == change,
         _ => {
-            // If the invitation resolves to no groups, the verb is all there is to compare.
+            // If the invitation resolves to no groups, any action with the same verb will do.
             let wanted = resolved_groups(world, wanted);
             wanted.is_empty() || wanted == resolved_groups(world, action)
         }
     }
 }
 
-/// Returns the servers that each selector of `action` matches, in an order that can be compared.
-/// There are no groups if the action is not possible now.
+/// Returns the groups of servers to which `action` resolves, in an order that can be compared.
+/// There are no groups if it cannot be resolved.
 fn resolved_groups(world: &World, action: &Action) -> Vec<Vec<ServerId>> {
     let mut groups = world.resolve_action(action).unwrap_or_default();
     // The order of a partition's groups is irrelevant.

@@ -131,7 +131,7 @@ fn check_reference(
         ReferenceKind::Every(every_us) => check_attack_rate(reference.line, every_us, scenario),
         ReferenceKind::Deadline(time) => check_deadline(time, scenario),
         ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server) => {
-            // A conflict between the two timers is reported once, on the later line.
+            // Check the cluster's timers, and each server's overrides, only at their last line.
             if last_timer(references, server) != Some(reference) {
                 return None;
             }

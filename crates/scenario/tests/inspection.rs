@@ -20,7 +20,7 @@ fn run_of(text: &str) -> Run {
     Run::new(Arc::new(scenario), seed).with_event_index()
 }
 
-/// The kinds of upcoming event, each of which must occur.
+/// The sources of events that each of the `SCENARIOS` must exercise.
 #[derive(Clone, Copy)]
 enum Source {
     Step,

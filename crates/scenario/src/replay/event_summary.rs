@@ -154,8 +154,8 @@ impl EventSummary {
         Term(self.term.into())
     }
 
-    /// Returns the last log index that the message carries or acknowledges, or the sequence number
-    /// of a client request. Saturates at 24 bits.
+    /// Returns the log index that the message refers to, such as the last one that it carries or
+    /// acknowledges, or the sequence number of a client request. Saturates at 24 bits.
     pub fn index(&self) -> u64 {
         u64::from(self.detail & INDEX_MASK)
     }

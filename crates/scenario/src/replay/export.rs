@@ -75,7 +75,6 @@ fn with_actions(run: &Run) -> Scenario {
             && let Some(step) = scenario.steps.get_mut(index)
         {
             step.directive = Directive::Act(action);
-            // If the user acted before the step was due, move the step to that time.
             if recorded.time < due {
                 step.when = Schedule::At(recorded.time);
                 step.delay_us = 0;

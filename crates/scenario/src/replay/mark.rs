@@ -1,4 +1,4 @@
-//! The notable events of a run, which the timeline draws.
+//! The notable events of a run, from which the timeline is built.
 
 use raftworks_core::{CommitReason, Note, ServerId, Term, Time};
 use raftworks_sim::{Action, Effect, Event, EventKind, Fault};

@@ -2,7 +2,7 @@
 //! later.
 //!
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
-//! - `mark`: the notable events that the timeline draws.
+//! - `mark`: the notable events from which the timeline is built.
 //! - [`event_index`]: a compact summary of every event. `event_summary` and `payload_summary`
 //!   encode one.
 //! - [`fingerprint`]: the digest that tells apart builds whose runs differ.

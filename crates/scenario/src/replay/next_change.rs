@@ -48,8 +48,8 @@ impl VisibleState {
 
 impl Run {
     /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log
-    /// or a commit index, a response to a client, a goal or a setback. If nothing changes, returns
-    /// the time 200 ms later.
+    /// or a commit index, a response to a client, a goal or a setback. After 200 ms or too many
+    /// events without a change, returns the time that the search has reached.
     ///
     /// If the next goal of a challenge is a period without a leader, the search covers that period
     /// and ignores failed elections.
@@ -94,8 +94,8 @@ impl Run {
     }
 }
 
-/// Returns the length of the period without a leader that the next goal asks for, unless there is a
-/// leader now.
+/// Returns the duration of the next goal if it is a plain `no-leader for` condition, and there is
+/// no leader now.
 fn leaderless_period_us(world: &ScenarioWorld) -> Option<u64> {
     let goals = &world.scenario().challenge.goals;
     let goal = goals.get(world.challenge_progress()?.goals_met)?;

@@ -40,7 +40,7 @@ use crate::{RunAction, Scenario, ScenarioWorld};
 /// Number of events between checkpoints of a small cluster. Replaying this many takes a few
 /// milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
-/// A large cluster waits [`CHECKPOINT_EVENTS`] between checkpoints for every this many links.
+/// Number of links that add [`CHECKPOINT_EVENTS`] to the checkpoint interval of a large cluster.
 const CHECKPOINT_LINKS: u64 = 200;
 
 /// A deterministic simulation with a playhead that can move forward and backward.

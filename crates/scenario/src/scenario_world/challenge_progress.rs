@@ -47,7 +47,7 @@ pub struct ChallengeProgress {
     pub miss: Option<SetbackHit>,
     /// Whether the condition of each setback holds.
     pub setbacks: Vec<bool>,
-    /// Whether the scenario had steps left before the latest event.
+    /// Whether the scenario had steps left after the previous event. False at the first event.
     was_preparing: bool,
     /// The last time at which the user moved, there was a leader, or the scenario had steps left.
     undisturbed_since: Time,

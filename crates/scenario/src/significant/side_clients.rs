@@ -13,8 +13,8 @@ use super::single_write::{Refusal, SingleWrite, refusal_in_last_event};
 /// They outlast the partition until the next fault, so that the fate of their writes can be read.
 #[derive(Clone, Debug, Default)]
 pub struct SideClients {
-    /// The servers on the sides of clients 0 and 1. Client 0 stays with the leader. `None` if there
-    /// is no partition, or if the scenario has clients of its own.
+    /// The servers on the sides of clients 0 and 1. `None` if there is no partition to show,
+    /// or if the scenario has clients of its own.
     pub sides: Option<[Vec<ServerId>; 2]>,
     /// The index of the event that began the partition, while it lasts.
     pub partitioned_in: Option<u64>,
@@ -91,7 +91,7 @@ impl SideClients {
             return Some(user.leader_hint());
         }
 
-        // A client with a pending request must stay on the side to which that request belongs.
+        // A pending request that is routed to one side keeps the client on that side.
         let pending = user
             .in_flight()
             .iter()

@@ -13,7 +13,7 @@ use crate::lexer::{Token, TokenCursor};
 
 const MAX_TEXT_CHARS: u64 = 500;
 const MAX_NAME_CHARS: usize = 32;
-/// Exclusive bound on indexes, terms and counts.
+/// Exclusive bound on the values that `number` accepts.
 const NUMBER_LIMIT: u64 = 1 << 40;
 const MAX_DECIMAL_PLACES: usize = 6;
 const MAX_TIME_US: u64 = 3_600 * SECOND_US;

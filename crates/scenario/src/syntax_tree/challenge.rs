@@ -115,8 +115,8 @@ pub enum MoveKind {
 }
 
 impl MoveKind {
-    /// Returns the kind of `action`. An action on several servers at once has none, because it
-    /// would be several moves.
+    /// Returns the kind of `action`, if any. For example, `crash all` has none, because it would be
+    /// several moves.
     fn of(action: &Action) -> Option<MoveKind> {
         use Selector::{All, Server};
         Some(match action {

@@ -197,7 +197,7 @@ pub enum Action {
     /// Tells the leader to count these servers toward quorums again after they lost entries that
     /// they had acknowledged.
     Readmit(Selector),
-    /// Changes a Raft setting on all servers.
+    /// Changes a Raft setting on all servers, or overrides it on one.
     Switch(Setting),
     /// Drops an in-flight message.
     Drop(MessageId),
@@ -319,8 +319,8 @@ impl Action {
     /// action, the user picks one of the servers that this selector matches.
     ///
     /// Returns `None` if the action names no server, or if the invitation offers it as written.
-    /// That is the case for actions on links or messages, attacks, membership changes (forced or
-    /// not) and [`Action::Campaign`], in which all selected servers campaign together.
+    /// Examples are partitions, membership changes and [`Action::Campaign`], in which all selected
+    /// servers campaign together.
     pub fn target(&self) -> Option<Selector> {
         self.clone().target_mut().cloned()
     }
@@ -357,7 +357,6 @@ impl Action {
             | Action::Read { to, .. }
             | Action::CompareAndSet { to, .. }
             | Action::SendAgain { to } => to.as_mut(),
-            // The other actions name no server, or are among those that `target` lists.
             _ => None,
         }
     }

@@ -27,7 +27,7 @@ use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
 use crate::settings::ClientSettings;
 
-/// Maximum number of writes that the user's client can queue.
+/// Maximum number of requests, including reads, that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 
 /// A client that backs off after a refusal waits at most its request timeout divided by this.
@@ -38,7 +38,7 @@ const BACKOFF_DIVISOR: u64 = 4;
 pub struct PendingOperation {
     /// Requested operation.
     pub invocation: Invocation,
-    /// Position among the operations of all clients, assigned when it is first sent.
+    /// Position among the operations of all clients, assigned when it starts.
     pub(crate) number: u64,
     /// Server that received the latest attempt.
     pub target: ServerId,

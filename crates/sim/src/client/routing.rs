@@ -25,8 +25,8 @@ const MAX_OVERLAPPING: usize = 16;
 pub(crate) struct Route {
     /// A server on the request's side of any partition. After an attempt, it is the recipient.
     pub(super) home: ServerId,
-    /// The earliest time for the next attempt. An attempt clears it, and it stays `None` while the
-    /// leader works on the request. Otherwise, [`Client::plan_routed_attempts`] starts the timeout.
+    /// The earliest time for the next attempt. It is `None` right after an attempt, and while the
+    /// leader works on the request.
     due_at: Option<Time>,
 }
 

@@ -50,7 +50,7 @@ pub(crate) struct ExternalCluster {
 pub(crate) struct NodeIo {
     /// The node's tape, unless the node is down.
     pub(crate) tape: Option<Tape>,
-    /// The time on the host's clock at which the node has asked for an [`Input::Timer`].
+    /// The time on the host's clock at which the node's next [`Input::Timer`] is due.
     pub(crate) wake_at: Option<Time>,
     /// The step that waits for a sync. While there is one, new inputs stay in `inbox`.
     pub(crate) held: Option<HeldStep>,
@@ -62,7 +62,7 @@ pub(crate) struct NodeIo {
     pub(crate) inputs: Vec<Input<MessageInfo>>,
     pub(crate) inputs_event: u64,
     pub(crate) unsynced: Unsynced,
-    /// Present if the node's state has changed since the observer last saw it.
+    /// Present while the observer has yet to see the node's latest report.
     pub(crate) unchecked: Option<UncheckedReport>,
     /// The unanswered proposals, by the number that the node knows them by.
     pub(crate) proposals: BTreeMap<u64, PendingRequest>,

@@ -50,7 +50,7 @@ pub struct ExternalNode {
     /// The last of `changes` that has taken effect, or zero. It can depend on `applied`, so call
     /// [`ExternalNode::update_configuration_index`] after applying an entry.
     pub(crate) configuration_index: Index,
-    /// The indexes of the membership entries in the log, in order.
+    /// The indexes of the reported membership entries, in order. Compaction does not remove them.
     pub(crate) changes: Vec<Index>,
     /// The progress of each follower, if the node is leader and reports it.
     pub followers: Vec<FollowerProgress>,
@@ -100,12 +100,13 @@ impl ExternalNode {
     }
 
     /// Returns the numbers of the proposals that the node has neither applied nor rejected, in
-    /// order.
+    /// order. The oldest are forgotten if too many accumulate.
     pub fn unanswered_proposals(&self) -> impl Iterator<Item = u64> {
         self.io.proposals.keys().copied()
     }
 
     /// Returns the numbers of the reads that the node has neither answered nor rejected, in order.
+    /// The oldest are forgotten if too many accumulate.
     pub fn unanswered_reads(&self) -> impl Iterator<Item = u64> {
         self.io.reads.keys().copied()
     }

@@ -187,7 +187,7 @@ impl Packet {
     pub fn size_bytes(&self) -> u64 {
         const FRAME_BYTES: u64 = 40;
         const ENTRY_HEADER_BYTES: u64 = 16;
-        // An external message reveals only the number of its entries.
+        // An external message reveals how many entries it has, but not their size.
         const EXTERNAL_ENTRY_BYTES: u64 = 32;
         const MAX_EXTERNAL_ENTRIES: u64 = 1 << 20;
 

@@ -199,8 +199,8 @@ impl Network {
         [endpoints, kind, id.term.0, u64::from(id.number)]
     }
 
-    /// Buffers an arriving message if its receiver is paused or slow, or if it has overtaken
-    /// another on an ordered connection. Returns whether it did, in which case no event occurs.
+    /// Postpones an arriving message that must wait for a paused or slow receiver, or for its turn
+    /// on an ordered connection. Returns whether it did, in which case no event occurs.
     #[inline]
     pub(crate) fn postpone_delivery(
         &mut self,
@@ -261,8 +261,8 @@ impl Network {
         true
     }
 
-    /// Returns a time after all earlier messages on an ordered connection, if any is still in
-    /// flight.
+    /// Returns a time after the earlier messages on an ordered connection that are scheduled to
+    /// arrive, if there are any.
     #[cold]
     fn time_in_order(&self, cx: &Context, slot: u32) -> Option<Time> {
         let message = self.queue.get(slot)?;
@@ -285,7 +285,7 @@ impl Network {
         (count > 0).then(|| latest.after_us(count))
     }
 
-    /// Schedules the messages that were buffered while `server` was paused, in order of arrival.
+    /// Schedules the messages that were buffered while `server` was paused, all for this instant.
     pub(crate) fn release_buffered(&mut self, cx: &Context, server: ServerId) {
         for slot in std::mem::take(&mut self.buffered) {
             let message = self

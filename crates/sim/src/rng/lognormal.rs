@@ -109,7 +109,7 @@ fn normal(bits: u64) -> (u64, bool) {
 fn log2(number: u64) -> u64 {
     const MAX_BITS: u32 = 40;
 
-    // Move the leading one to bit `MANTISSA_BITS`. Two shifts avoid a negative one.
+    // Move the highest set bit to position `MANTISSA_BITS`, whether it lies above or below it.
     let whole = number.ilog2();
     let mut mantissa = (number << (MAX_BITS - whole)) >> (MAX_BITS - MANTISSA_BITS);
 

@@ -228,7 +228,7 @@ impl World {
 
 /// The state of the cluster.
 impl World {
-    /// Returns the current virtual time, which is the time of the last event.
+    /// Returns the current virtual time.
     #[inline]
     pub fn now(&self) -> Time {
         self.cx.now

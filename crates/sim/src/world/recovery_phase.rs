@@ -99,8 +99,8 @@ impl World {
         let mut quorum = servers.to_vec();
         quorum.retain(|&id| self.campaigns(id));
 
-        // After a forced reconfiguration, only a server that has the new configuration can win.
-        // Forcing locks out more servers, so their number shows whether a server has it.
+        // After a forced reconfiguration, the old voters may lack a quorum, so some server must
+        // have the new configuration. The number of locked-out servers tells old and new apart.
         let locked_out = active
             .first()
             .map_or(0, |members| members.locked_out().len());

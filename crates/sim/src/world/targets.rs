@@ -55,7 +55,6 @@ impl World {
             Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
-            // The other actions have no defaults or special rules for their selectors.
             _ => action
                 .selectors()
                 .into_iter()

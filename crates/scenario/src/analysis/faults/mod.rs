@@ -212,8 +212,8 @@ fn unusual_links<'a>(
             let Some(link) = world.link(from, to) else {
                 continue;
             };
-            // The fast path rules out faults other than a cut, loss and duplication. Loss counts
-            // even if it is the cluster's default.
+            // A link on the fast path can still be cut, lossy or slow. Loss counts even if it is
+            // the cluster's default.
             let is_plain =
                 link.fast_path && !link.cut && default.loss_ppm == 0 && link.settings == default;
             if !is_plain {

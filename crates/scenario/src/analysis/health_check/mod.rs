@@ -35,7 +35,7 @@ const MIN_LAG_ENTRIES: u64 = 10;
 /// A fact that an operator should know before performing an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HealthNote {
-    /// The working, connected voters form a quorum of this kind now, but not after the action.
+    /// The working, connected voters form a quorum now, but none of this kind after the action.
     LeavesNo(QuorumKind),
     /// A commit quorum is [available](crate::leadership::is_available) to this leader now, and none
     /// is after the action. The voters that no longer hear from it are too few to elect another.

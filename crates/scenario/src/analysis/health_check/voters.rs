@@ -1,4 +1,4 @@
-//! The model on which the health check counts: which voters work, and which can reach each other.
+//! Models which voters work and which can reach each other, for the health check.
 
 use std::collections::BinaryHeap;
 
@@ -16,8 +16,8 @@ use crate::leadership::can_follow;
 #[derive(Clone)]
 pub(super) struct Voters<'a> {
     pub(super) world: &'a ScenarioWorld,
-    /// The configurations that may take effect. There are several while a membership change is
-    /// uncommitted, because any of them can prevail.
+    /// The configurations that may take effect. There can be several, for example while a
+    /// membership change is uncommitted, because any of them can prevail.
     configurations: Vec<Configuration>,
     /// The leader that an action asks for a membership change, and its next configuration.
     change: Option<(ServerId, Configuration)>,

@@ -19,7 +19,7 @@ const MAX_POLL_DELAY_US: u64 = u32::MAX as u64;
 
 const SLOW_INSTALL_FACTOR: u64 = 20;
 
-/// A background snapshot finishes at one in this many poll loops.
+/// Each poll loop finishes the background snapshot with a probability of 1 in this number.
 const SNAPSHOT_FINISH_ODDS: u64 = 8;
 
 /// Filler that about half of the scrambled snapshots get.

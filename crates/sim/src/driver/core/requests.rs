@@ -120,7 +120,7 @@ impl Driver<'_> {
         let server = self.id();
         self.observer.on_read_requested(server, self.hosts, kind);
 
-        // Register the client before handling any output, because a lease read completes
+        // Register the client before handling any output, because a lease read can complete
         // immediately.
         let reply = self.step(NodeInput::Read(kind));
         if let NodeReply::ReadStarted(read) = reply {

@@ -228,8 +228,8 @@ impl Driver<'_> {
         tape.step(now.0, Some(input))
     }
 
-    /// Takes over the report of a step or, if there is one, its state before compaction. In that
-    /// case, [`Driver::perform_outputs`] takes the real report later.
+    /// Takes over the report of a step. If `intermediate::before_compaction` builds an earlier
+    /// report, takes that instead and leaves the real one to [`Driver::perform_outputs`].
     fn take_step_report(&mut self, result: &StepResult) -> Result<LogDelta, NodeError> {
         let before_compaction = intermediate::before_compaction(self.external_node(), result);
         self.remember_compacted_no_ops(result);

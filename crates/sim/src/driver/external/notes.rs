@@ -217,7 +217,8 @@ fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut 
             Trigger::Message(_, MessageInfo::InstallSnapshot { .. }) => {
                 note(Note::SnapshotInstalled { last, kept_log });
             }
-            // A library may compact its own log while it handles a message, but that keeps the log.
+            // A library may compact its own log while it handles any message, so only a dropped log
+            // is taken as a sign of an installed snapshot.
             Trigger::Message(..) if !kept_log => note(Note::SnapshotInstalled { last, kept_log }),
             // Nothing shows whether the node took this snapshot or received it.
             _ => {}

@@ -185,7 +185,7 @@ impl Driver<'_> {
         let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
 
         PendingWrite {
-            // Only a sync or flush gets a number, in `begin_sync`.
+            // `begin_sync` replaces this ID. A write that is only assumed needs none.
             id: WriteId(0),
             hard_state: Some(node.hard_state()),
             log: first.map(|first| LogWrite { first, last }),
@@ -201,8 +201,8 @@ impl Driver<'_> {
     }
 }
 
-/// Returns the write that the core would issue for `snapshot`, without its data. Only installing
-/// a snapshot can drop the log.
+/// Returns a write of `snapshot` without its data. The snapshot counts as installed if it drops the
+/// log, and as taken otherwise.
 fn snapshot_write(snapshot: Arc<Snapshot>, drops_log: bool) -> SnapshotWrite {
     if !drops_log {
         return SnapshotWrite::Taken(snapshot);

@@ -1,9 +1,8 @@
-//! Applies the servers' defenses to each message.
+//! Applies the servers' defenses to the messages between them.
 //!
-//! When a server sends a message, the message is sealed and then passes any tap on its link, where
-//! the attacker can capture or alter it. On arrival, the receiver checks the seal and its rate
-//! limit. Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC
-//! would prove.
+//! With protection on, a Raft message is sealed before it passes any tap on its link, where the
+//! attacker can capture or alter it. On arrival, the receiver checks the seal and its rate limit.
+//! Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC would prove.
 //!
 //! [`Seal`]: crate::message::Seal
 

@@ -115,7 +115,7 @@ impl Forgery {
         *message != before
     }
 
-    /// Returns the commit index to claim in a message with `entries`, instead of the true `commit`.
+    /// Returns the commit index to claim in a message with `entries`. `commit` is the true one.
     fn commit(&self, previous: Index, entries: &[Entry<Command>], commit: Index) -> Index {
         if self.committed {
             entries.last().map_or(previous, |entry| entry.index)
