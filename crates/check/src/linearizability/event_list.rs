@@ -1,4 +1,5 @@
 //! The invocations and responses of the operations that are not linearized yet, in order of time.
+//! Reads without a response are left out.
 //!
 //! The list is doubly linked. An unlinked event keeps its own links, so backtracking can put it
 //! back in constant time, as in Knuth's "dancing links".

@@ -27,7 +27,7 @@ impl LinearizedSet {
         calls: &[RegisterCall],
         invocation_order: impl Iterator<Item = usize>,
     ) -> LinearizedSet {
-        // An operation that is not in the order is never linearized, so its bit stays unused.
+        // A placeholder for the operations that are not in the order. They are never linearized.
         let unused = OperationBit {
             is_completed: false,
             index: 0,

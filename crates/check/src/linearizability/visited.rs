@@ -97,7 +97,8 @@ impl VisitedStates {
 /// | 0     | `value`               | all-ones words omitted from `completed`   |
 /// | 1     | length of `completed` | length of `pending`                       |
 ///
-/// The remaining words of `completed` and of `pending` follow.
+/// The words of `completed` and of `pending` follow. Both are trimmed as the module comment
+/// describes, and the lengths are those after trimming.
 fn encode(key: &mut Vec<u64>, completed: &[u64], pending: &[u64], value: RegisterValue) {
     let full_words = completed
         .iter()

@@ -425,7 +425,7 @@ fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
     LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)
 }
 
-/// Returns the time in which every client must complete an operation that it sent in the tenure.
+/// Returns the time that an automatic client gets to complete an operation sent in the tenure.
 fn responses_limit_us(world: &World, bounds: LivenessBounds) -> u64 {
     let think_time_us = world
         .settings()
@@ -460,8 +460,8 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
     hosts().any(is_disruptive) && hosts().any(is_disruptable)
 }
 
-/// Returns the most that a healed server may lack: the rest of the longest log, and a snapshot of
-/// the largest state machine.
+/// Measures the cluster state that the time limits depend on. A healed server may have to apply the
+/// rest of the longest log, and receive a snapshot of the largest state machine.
 fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {
     let hosts = || world.hosts().iter();
     let quorum = || healed.servers.iter().filter_map(|&id| world.host(id));

@@ -6,7 +6,7 @@ use raftworks_sim::{Digest, World};
 /// Number of times a leaderless cluster must return to the same state to count as livelocked.
 const LIVELOCK_RETURNS: u32 = 3;
 
-/// A state of the leaderless cluster at the start of a term. One that recurs indicates a livelock.
+/// A state of the leaderless cluster at the start of a term. In a livelock, it keeps recurring.
 #[derive(Clone, Copy, Debug)]
 struct ElectionState {
     hash: u64,

@@ -79,7 +79,7 @@ impl RecoveryMonitor {
             self.checker = Check::start(world);
         } else if self.verdict().is_none() || world.capabilities().is_some() {
             // The action may inject a new fault, which voids the guarantee. A verdict on the core
-            // stands, but a request would restart the check of an external implementation.
+            // stands. An external one is dropped, because the next request would restart its check.
             self.checker = None;
         }
     }

@@ -28,8 +28,8 @@ impl Checker {
         let possible_votes = 0;
         self.check_election_quorum(leader, term, votes, possible_votes, [configuration]);
 
-        // The core wins a term twice only if a quorum has lost its state. Terms then no longer
-        // order the elections, so a commit in any term counts.
+        // The core wins a term twice only after a loss of state. Terms then no longer order the
+        // elections, so a commit in any term counts.
         if self.elections.leader(term) == Some(leader) {
             self.check_repeated_leader(leader, term, Term(u64::MAX));
         }

@@ -2,8 +2,8 @@
 //! log* because it exists only for checking, and no server can see it.
 //!
 //! An entry is committed once a quorum has persisted it, or a later entry, while their current term
-//! was that entry's term (§5.4.2). The servers' commit indexes play no part in this, since a buggy
-//! server may be wrong about them.
+//! was that entry's term (§5.4.2). The core's commit indexes play no part in this, since a buggy
+//! server may be wrong about them. For external nodes, the ghost log follows their reports instead.
 
 use std::sync::Arc;
 

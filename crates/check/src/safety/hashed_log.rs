@@ -125,8 +125,7 @@ impl HashedLog {
 
 /// Every entry that has ever appeared in any log, keyed by index and term.
 ///
-/// For each entry, this stores its prefix hash and the servers that persisted it while in the
-/// entry's term.
+/// For each entry, this stores its prefix hash and the servers that persisted it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GhostEntries {
     /// First entry seen at each index.
@@ -138,7 +137,7 @@ pub(super) struct GhostEntries {
 #[derive(Clone, Copy, Debug)]
 struct GhostEntry {
     record: HashedEntry,
-    /// Servers that persisted the entry while in its term.
+    /// Servers that persisted the entry. The core counts only if it did so in the entry's term.
     holders: ServerSet,
 }
 
@@ -172,7 +171,7 @@ impl GhostEntries {
         }
     }
 
-    /// Returns the servers that persisted the entry while in its term.
+    /// Returns the servers that `add_holder` has recorded for the entry.
     pub(super) fn holders(&self, index: Index, record: HashedEntry) -> ServerSet {
         if let Some(ghost) = self.first.get(index.0 as usize - 1)
             && ghost.record == record

@@ -1,5 +1,4 @@
-//! What the checker tracks about a leader's followers, in order to validate its match and next
-//! indexes (I16).
+//! Tracks a leader's followers, in order to validate its match and next indexes (I16).
 
 use raftworks_core::{Index, Mode, ServerId, Term};
 use raftworks_sim::FollowerProgress;

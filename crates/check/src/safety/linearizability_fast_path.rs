@@ -19,7 +19,7 @@ use super::ViolationDetail;
 use super::exactly_once::FirstPending;
 use crate::history::{CommandEffect, History, Moment, OperationStatus};
 
-/// Number of premature commands that are remembered.
+/// Maximum number of premature commands to retain.
 const MAX_PREMATURE: usize = 64;
 
 /// Client history, plus a reference key-value store to compare responses with.

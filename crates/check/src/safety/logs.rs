@@ -176,8 +176,8 @@ impl Checker {
         self.on_log_changed(server, term, is_leader, first, &changed);
     }
 
-    /// Truncates a server's in-memory log from `first` onward and checks I12. `term` is a term
-    /// whose leader asked for the truncation: entries that were committed later are exempt.
+    /// Truncates a server's in-memory log from `first` onward and checks I12. Entries above its
+    /// commit index are exempt if they were committed in a term after `term`.
     pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
         // Checking the first entry is enough: if it is not committed, no later one is.
         let commit = self.record(server).observed.commit;

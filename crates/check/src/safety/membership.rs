@@ -47,8 +47,8 @@ impl Checker {
 
         // Until the leader commits an entry of its term, an earlier leader's change may still win.
         if let Some(election) = self.elections.find(term) {
-            // A library's first leader may lead the term of the entries that the cluster starts
-            // with.
+            // An external cluster can start with entries of its first leader's term. They count as
+            // that leader's own.
             let last = election.log.last();
             let inherits_own = self.external.is_some() && last.term == term;
             let own_entry = if inherits_own {

@@ -44,7 +44,7 @@ pub(crate) struct NaiveChecker {
     delivered_votes: BTreeSet<(ServerId, u64, ServerId)>,
     holders: BTreeMap<(u64, u64), BTreeSet<ServerId>>,
     directly_committed: BTreeSet<(u64, u64)>,
-    /// Every truthful acknowledgment so far.
+    /// The truthful acknowledgments of entries so far.
     acked: Vec<Ack>,
     applied: BTreeMap<u64, PlainEntry>,
     states: BTreeMap<u64, BTreeMap<String, String>>,

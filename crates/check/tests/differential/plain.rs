@@ -36,8 +36,7 @@ pub(crate) enum QuorumKind {
     Commit,
 }
 
-/// Returns whether `servers` are a quorum of `set`. Quorum sizes that need not intersect are
-/// replaced by a majority.
+/// Returns whether `servers` are a quorum of `set`. Unsafe quorum sizes are replaced by a majority.
 fn quorum(set: &Members, servers: &BTreeSet<ServerId>, kind: QuorumKind) -> bool {
     let voters = set.voters().len();
     let (elect, commit) = (set.quorums().election, set.quorums().commit);

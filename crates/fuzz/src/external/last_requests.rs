@@ -70,8 +70,8 @@ pub(crate) fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
         return;
     }
 
-    // A leader must serve the final read outside the log only once it has committed a command of
-    // its own. Reads through the log are commands, so delay them until the leader is established.
+    // A leader may refuse the final read, outside the log, until it has committed a command of its
+    // own. Reads through the log are commands, so delay them until the leader is established.
     let has_reads = world.capabilities().is_some_and(|declared| declared.reads);
     let earliest = if has_reads {
         monitor.recovery.established_at(world)

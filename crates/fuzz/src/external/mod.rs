@@ -51,7 +51,7 @@ pub struct Outcome {
     pub expectations: Vec<ExpectationResult>,
     /// Reason why the run is inconclusive, unless a failure or a known failure ended it.
     pub inconclusive: Option<InconclusiveReason>,
-    /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
+    /// Whether the run was cut short after a failure that was ignored or set aside. Its
     /// expectations then cannot fail it.
     pub ended_at_known_failure: bool,
     /// Whether guarantees seem violated, but a broken rule may have misled the simulator.

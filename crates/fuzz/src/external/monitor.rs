@@ -134,7 +134,7 @@ impl<'a> Monitor<'a> {
         self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
     }
 
-    /// Returns whether a rule has been broken without failing the run.
+    /// Returns whether a broken rule has been recorded without failing the run.
     fn has_tolerated_broken_rule(&self) -> bool {
         self.broken_rules
             .iter()

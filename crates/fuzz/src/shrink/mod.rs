@@ -116,7 +116,7 @@ impl Shrinker {
     }
 
     /// Tries to drop the trailing steps after the failure. Call this before you abandon an
-    /// unfinished search, since a scenario with steps that are never reached cannot pass.
+    /// unfinished search, since steps that are never reached can make a run inconclusive.
     pub fn truncate(&mut self) {
         let search = &mut self.search;
         if let PassResult::Candidate(candidate) =

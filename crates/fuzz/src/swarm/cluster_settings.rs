@@ -25,7 +25,7 @@ const BACKLOG_WINDOW: u32 = 1_000;
 /// The lowest drift bound that a temporary setting gives to leases.
 const PESSIMISTIC_DRIFT_PPM: u32 = 600_000;
 
-/// A heartbeat interval at which replies fall behind by more rounds than a leader remembers.
+/// A heartbeat interval at which replies can fall behind by more rounds than a leader remembers.
 const RAPID_HEARTBEAT_US: u64 = 3_000;
 
 pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {

@@ -19,7 +19,7 @@ const MAX_DELAY_US: u64 = 800_000;
 
 #[derive(Clone, Copy)]
 enum Plan {
-    /// Heals a quorum. The other servers keep their faults.
+    /// Heals a quorum, and partitions the other servers from it.
     HealQuorum,
     /// Heals a quorum, and allows only one snapshot transfer at a time.
     HealQuorumWithOneSnapshotSlot,
@@ -132,7 +132,8 @@ fn choose_plan(rng: &mut SwarmRng, world: &ScenarioWorld, voters: usize) -> Plan
 }
 
 fn heal_quorum(world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
-    // A membership change can leave too few voters that may campaign. If so, let all servers.
+    // A membership change can leave too few voters that may campaign. If so, let all servers
+    // campaign.
     let mut passive = Vec::new();
     if world.choose_healed_quorum().is_err() {
         passive = world.resolve(&Selector::All);

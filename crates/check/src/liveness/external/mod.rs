@@ -12,8 +12,8 @@
 //!
 //! Nothing is required in three cases in which Raft itself promises nothing:
 //!
-//! - The healthy servers are not fully connected, or a faulty one can still send to them.
-//! - Some servers are faulty, and the healthy ones are not a quorum of one agreed configuration.
+//! - No group of healthy servers is both fully connected and unreachable for all other servers.
+//! - The largest such group is neither the whole cluster nor a quorum of one agreed configuration.
 //! - A removed server keeps disrupting the others (dissertation §4.2.3).
 //!
 //! A narrow range of timeouts causes more split votes (§5.2), and gets a later deadline. With
@@ -75,7 +75,7 @@ pub(super) struct ExternalLiveness {
     verdict: Option<LivenessVerdict>,
 }
 
-/// The point at which the writes from before the start had completed.
+/// The first point at which there was a leader and the writes from before the start had completed.
 #[derive(Clone, Copy, Debug)]
 struct Written {
     time: Time,
@@ -100,8 +100,8 @@ struct Duty {
 #[derive(Clone, Copy, Debug)]
 struct Tenure {
     leadership: Leadership,
-    /// The number of requests before it began. Any later command is in an entry of the leader's
-    /// term.
+    /// The number of requests before it began. A later command, once applied, counts as the
+    /// leader's own.
     after: u64,
 }
 
@@ -109,7 +109,7 @@ struct Tenure {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Leadership {
     Reported(ServerId, Term),
-    /// No leader is reported, which leaves only the sum of the healthy servers' terms.
+    /// No leader can be identified, which leaves only the sum of the healthy servers' terms.
     Unreported {
         term_sum: u64,
     },
@@ -147,7 +147,7 @@ impl ExternalLiveness {
             verdict: None,
         };
 
-        // Without reported roles or a write to wait for, nothing could show that there is a leader.
+        // Without reported roles or a `user_target`, the check cannot tell that there is a leader.
         if !reports_status(world) && check.user_target.is_none() {
             check.decide_unobservable();
         } else if !check.has_quorum(world) {
@@ -337,7 +337,8 @@ impl ExternalLiveness {
     }
 
     /// Returns whether a write from before the start is pending. Reads do not count, because a
-    /// leader without a no-op entry cannot serve them until the next write.
+    /// leader without a no-op entry cannot serve them until the next write. Clients that are
+    /// colocated with a server are ignored.
     fn has_pending_write(&self, world: &World) -> bool {
         let is_waiting = |(client, &latest): (&Client, &u64)| {
             let is_old_write = |operation: &PendingOperation| {

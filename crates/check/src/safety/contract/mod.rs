@@ -20,7 +20,7 @@ type Check = (&'static str, fn(&Host) -> bool);
 
 const ROUND: Round = Round(1);
 
-/// A server that is in no configuration.
+/// An ID that no simulated server has.
 const OUTSIDER: ServerId = ServerId(u64::MAX);
 
 impl Checker {

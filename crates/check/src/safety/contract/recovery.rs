@@ -13,7 +13,7 @@ use raftworks_sim::{ClusterSettings, Command, Disk, Host};
 use super::{OUTSIDER, ROUND, append_noop};
 use crate::safety::Checker;
 
-/// Number of appends after which a crash is tried. They are all alike, so a few are enough.
+/// Maximum number of appends that a torn write keeps. They are all alike, so a few are enough.
 const TORN_APPENDS: usize = 2;
 
 /// The numbers of snapshot chunks that a server receives before and after an entry.

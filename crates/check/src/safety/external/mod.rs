@@ -147,9 +147,9 @@ impl ExternalRecord {
         *earlier = request;
     }
 
-    /// Judges each vote request by the log that now ends at `own`, if that log permits the vote or
-    /// has reached the request's term. A thread may handle a request long after its delivery, when
-    /// a leader has replaced entries.
+    /// Updates each vote request with `own`, the new end of the voter's log, if that log permits
+    /// the vote or has reached the request's term. A thread may handle a request long after its
+    /// delivery, when a leader has replaced entries.
     fn reconsider_vote_requests(&mut self, own: Position) {
         for request in &mut self.vote_requests {
             let current = VoteRequest { own, ..*request };

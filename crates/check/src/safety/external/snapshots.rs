@@ -99,7 +99,7 @@ impl Checker {
         // The snapshot's members must now be in use, even if the status has not changed.
         self.record_mut(node.config.id).external.has_reported = true;
 
-        // Beyond the ghost log, only the node itself knows the term.
+        // Beyond the ghost log, use the term that the node reports for its snapshot.
         let entry = self.committed.log().get(index);
         let term = entry.map_or(node.log.base().term, |entry| entry.term);
         let was_applied = index.0 <= self.applied.len() as u64;

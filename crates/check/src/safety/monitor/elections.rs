@@ -43,7 +43,7 @@ struct Candidacy {
     transfer: bool,
 }
 
-/// What an expiry of the election timer must lead to.
+/// The required outcome of an election timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Expiry {
     /// The server starts an election or a PreVote round.

@@ -171,7 +171,6 @@ impl Monitor {
             self.expect_response(message.from, interim);
         }
 
-        // A server does not respond to a chunk that it drops.
         let Some(receipt) = self.check_chunk(step.node, chunk, before.commit) else {
             return unchanged;
         };
@@ -264,7 +263,7 @@ impl Monitor {
                 let is_durable = self.snapshots.durable >= expected.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);
             }
-            // Any other response is correct because it was owed, so only count the check.
+            // Any other response has matched an owed one, so only count the check.
             _ => self.check(Promise::Response, true),
         }
     }

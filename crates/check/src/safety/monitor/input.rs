@@ -87,7 +87,7 @@ pub(super) enum Rpc {
     ReadIndexReply(ReadId, Option<Index>),
 }
 
-/// What a follower's response says about its log.
+/// The state of a follower's log, according to its response.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Outcome {
     /// The follower has stored the log up to this index.
@@ -261,7 +261,7 @@ impl Append {
     }
 }
 
-/// Returns whether the node's log matches a leader's log that has an entry at `position`.
+/// Returns whether the node's log matches the leader's up to the leader's entry at `position`.
 #[inline]
 fn log_matches(node: &CoreNode, position: Position) -> bool {
     // Compacted entries are committed, so they match the log of every later leader.

@@ -58,11 +58,11 @@ struct State {
     /// Whether the configuration is joint and ends as soon as it is committed.
     leaves_joint: bool,
     may_campaign: bool,
-    /// When the election timer or, on a leader, the heartbeat timer expires.
+    /// Deadline of the election timer or, on a leader, of the heartbeat timer.
     timer: Option<Time>,
     /// The target of a leadership transfer in progress.
     transfer: Option<ServerId>,
-    /// When the leader's lease ends.
+    /// End of the leader's lease, which may be in the past.
     lease: Option<Time>,
     /// Number of pending reads.
     reads: usize,
@@ -157,7 +157,7 @@ pub(crate) struct Monitor {
     snapshots: Snapshots,
     storage: Storage,
     broken: Vec<Promise>,
-    /// Number of passed checks in this event for each of [`MONITORED`].
+    /// Number of passed checks since the last `end_event`, for each of [`MONITORED`].
     checks: [u32; MONITORED.len()],
 }
 
@@ -332,7 +332,7 @@ impl Monitor {
         &self.broken
     }
 
-    /// Ends an event and returns the number of its passed checks for each of [`MONITORED`].
+    /// Ends a step and returns the number of its passed checks for each of [`MONITORED`].
     pub(super) fn end_event(&mut self) -> [u32; MONITORED.len()] {
         self.leadership.just_elected = false;
         std::mem::take(&mut self.checks)

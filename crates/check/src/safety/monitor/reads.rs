@@ -10,7 +10,7 @@ use super::elections::wakes_by;
 use super::input::{Input, Received, Rpc};
 use super::{Monitor, Promise, Step};
 
-/// What a read still needs before it may be served.
+/// A read's progress toward confirmation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {
     /// The read needs an index from the leader.

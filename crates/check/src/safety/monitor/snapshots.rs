@@ -31,7 +31,7 @@ impl SnapshotId {
     }
 }
 
-/// What a follower must report about a snapshot after one of its chunks.
+/// The progress that a follower must report in its reply to a chunk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct ChunkReceipt {
     /// Number of contiguous bytes from the start of the snapshot.
@@ -145,7 +145,7 @@ impl Snapshots {
     }
 
     /// Records a chunk that arrives in `term`, while the commit index is `commit`. Returns what the
-    /// server must report, or `None` if it must not respond.
+    /// server must report, or `None` if it must send no receipt.
     fn receive(
         &mut self,
         chunk: &Chunk,
@@ -218,9 +218,9 @@ impl Snapshots {
 }
 
 impl Monitor {
-    /// Records a chunk from the current leader, and checks that the follower has made the same of
-    /// it. Returns what the follower must report, or `None` if its disk is too busy or the leader
-    /// has moved on to a newer snapshot.
+    /// Records a chunk from the current leader, and checks the follower's partial snapshot against
+    /// the record. Returns what the follower must report, or `None` if its disk is too busy or the
+    /// leader has moved on to a newer snapshot.
     pub(super) fn check_chunk(
         &mut self,
         node: &CoreNode,

@@ -114,8 +114,7 @@ pub enum ViolationDetail {
         /// Term of the entry.
         term: Term,
     },
-    /// A leader lacks an entry that was committed in an earlier term, or before it led its term
-    /// again.
+    /// A leader lacks a committed entry that it must have, such as one from an earlier term.
     LeaderLacks {
         /// Leader that lacks the entry.
         leader: ServerId,

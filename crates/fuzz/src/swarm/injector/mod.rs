@@ -3,10 +3,10 @@
 //! Bugs hide in short windows, such as the millisecond between granting a vote and persisting it.
 //! A fault at a random time rarely hits one. The injector therefore also reacts to *triggers*: a
 //! server's decision, a message being sent, or the previous fault. For example, one seed may tend
-//! to crash a server just after it installs a snapshot, and another to hold every `TimeoutNow`.
+//! to crash a server just after it installs a snapshot, and another to hold `TimeoutNow` messages.
 //!
-//! No combination is written by hand. Each seed watches a random subset of the triggers and pairs
-//! each with a random type of fault.
+//! Each seed watches a random subset of the triggers and pairs each with a random type of fault, so
+//! few combinations have to be written by hand.
 //!
 //! - `triggers`: the reactions to events.
 //! - `late_messages`: the arrival of held messages.
@@ -117,7 +117,7 @@ impl Pace {
 enum Task {
     /// Injects a fault without a trigger, and plans the next one.
     Tick,
-    /// Injects a fault, if one of this kind is possible then.
+    /// Tries to inject a fault of this kind.
     Inject(FaultKind, Focus),
     /// Performs the actions that end a fault, and returns to the focus of that fault.
     Repair(Vec<Action>, Focus),
@@ -396,7 +396,7 @@ fn choose_kinds(rng: &mut SwarmRng, is_allowed: impl Fn(FaultKind) -> bool) -> V
 
 /// Returns the earliest time at which a new step would run after the world's last event.
 fn earliest_step_time(world: &ScenarioWorld) -> Time {
-    // Steps precede all other events of their instant, so only another action can share it.
+    // Steps run first within an instant, so a new one can follow only an action at the same time.
     match world.last_event().map(|event| &event.kind) {
         Some(EventKind::Acted { .. }) => world.now(),
         _ => world.now().after_us(1),

@@ -9,7 +9,8 @@ use raftworks_sim::{Action, Effect, EventKind, MessageKind, ReplyKind};
 use super::{FaultInjector, Task};
 use crate::swarm::faults::{FaultKind, Focus};
 
-/// Share of the kinds of message that a run reacts to by holding them, if it holds any.
+/// Probability that a kind of message gets `Hold` as its reaction instead of a random one, if the
+/// run holds messages at all.
 const HELD_KINDS_PERCENT: u64 = 30;
 /// Probability that a reaction is skipped although it is due.
 const SKIPPED_REACTION_PERCENT: u64 = 25;
@@ -28,7 +29,7 @@ enum Trigger {
     Sent(MessageKind),
     /// An action has been performed or skipped, such as an earlier fault or repair.
     Action(Discriminant<Action>),
-    /// A state machine or a client has done something, such as applying an entry.
+    /// A state machine or a client request has taken a step, such as applying an entry.
     Effect(Discriminant<Effect>),
 }
 
@@ -98,8 +99,8 @@ impl FaultInjector {
             return;
         };
 
-        // React in proportion to the time since the last occurrence, so that a frequent trigger
-        // causes no more faults than a rare one.
+        // React in proportion to the time since the last occurrence, so that frequent triggers do
+        // not crowd out rare ones.
         let now = world.now();
         let gap_us = now.0 - reaction.last_seen.0;
         reaction.last_seen = now;

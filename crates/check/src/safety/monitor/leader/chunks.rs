@@ -2,7 +2,7 @@
 //! replies.
 //!
 //! A leader has `max_snapshots_in_flight` *slots*, and needs a free one to start a transfer. Within
-//! a transfer, it may send only the chunks in a *window* after the acknowledged bytes.
+//! a transfer, it may send data only from a *window* after the acknowledged bytes.
 
 use raftworks_core::{Mode, Round, ServerId, Snapshot, Time};
 use raftworks_sim::host::CoreNode;

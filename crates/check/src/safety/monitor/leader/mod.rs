@@ -36,7 +36,7 @@ const MILLION: u128 = 1_000_000;
 pub(super) struct Leadership {
     /// Index of the no-op entry that starts the term.
     pub(super) first_index: Index,
-    /// Whether the server won the election in the current event. `Monitor::end_event` clears it.
+    /// Whether the server has won the election since the last `Monitor::end_event`.
     pub(super) just_elected: bool,
     followers: Vec<Follower>,
     /// The time at which each recent round was first sent.
@@ -135,7 +135,7 @@ pub(super) fn size_bytes<'a>(entries: impl Iterator<Item = &'a Entry<Command>>) 
 }
 
 impl Monitor {
-    /// Returns whether the server has become leader in this event.
+    /// Returns whether the server has become leader since the last `end_event`.
     pub(in crate::safety) fn was_just_elected(&self) -> bool {
         self.leadership.just_elected
     }
@@ -240,7 +240,6 @@ impl Monitor {
         let has_entry_room = entries_after(before.commit) < config.max_uncommitted_entries
             && entries_after(before.base) < config.max_log_entries;
 
-        // The limit on pending bytes does not apply while none are pending.
         let pending = self.leadership.uncommitted_bytes;
         let has_byte_room = size_bytes <= config.max_command_bytes
             && (pending == 0 || pending.saturating_add(size_bytes) <= config.max_uncommitted_bytes);

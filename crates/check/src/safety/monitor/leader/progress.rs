@@ -15,7 +15,7 @@ use crate::safety::quorum::{ServerSet, server_bit};
 #[derive(Clone, Debug)]
 pub(in crate::safety::monitor) struct Follower {
     pub(super) id: ServerId,
-    /// The highest index that the follower has reported as stored. It is 0 while `regressed`.
+    /// The highest index that the follower has reported as stored. A regression resets it to 0.
     pub(super) acknowledged: Index,
     /// The latest round that the follower has answered, and the time at which it was first sent.
     pub(in crate::safety::monitor) round: Round,
@@ -36,7 +36,7 @@ pub(in crate::safety::monitor) struct Follower {
     pub(super) transfer: Transfer,
 }
 
-/// The index that a follower must store next to catch up or keep up, and since when.
+/// The index that a follower must reach to catch up or keep up, and the time at which it was set.
 #[derive(Clone, Copy, Debug)]
 struct CatchUp {
     target: Index,
