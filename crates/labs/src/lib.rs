@@ -3,7 +3,7 @@
 //!
 //! This is an internal crate. Its API is not stable.
 //!
-//! Each folder holds one lab's model, view model and messages:
+//! Each lab has a module of its own:
 //!
 //! - [`quorum`]: fault tolerance, availability and membership plans.
 //! - [`failover`]: election time, timeout recommendations and Figure 16 of the Raft paper.

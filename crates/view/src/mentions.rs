@@ -7,8 +7,8 @@ use raftworks_sim::{Index, ServerId};
 
 use crate::markup::emphasis;
 
-/// The longest range of entries that is highlighted, and the number of entries at the end of each
-/// log in which a term is looked up.
+/// The longest range of entries that is highlighted, and the distance from the end of each log
+/// within which a term is looked up.
 const MAX_ENTRIES: u64 = 16;
 
 /// The indexes and the servers that the text on screen is about.

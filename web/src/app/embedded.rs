@@ -56,7 +56,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     );
     let is_interactive = embedding.controls == EmbedControls::Full;
     let outcome = is_interactive.then(|| html! { <BetOutcome ..ui.clone() /> });
-    // An embed has no panel for the selection, so the action bar shows its commands.
+    // An embedded simulation has no panel for the selection, so the action bar shows its commands.
     let has_panels = false;
     let class = classes!(
         "player",

@@ -149,8 +149,7 @@ fn open_in_explore(player: &Player) {
     });
 }
 
-/// Moves the playhead or changes the speed. In a presentation, Forward and Back prefer captions
-/// to single events.
+/// Executes a playback command. Forward and Back take larger steps in a presentation.
 fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
     match command {
         PlaybackCommand::Toggle => playback.toggle(),

@@ -1,8 +1,8 @@
 //! The root component of the web application. It renders either the full playground or the
 //! *embedded player*, a compact view of a simulation for use in other web pages.
 //!
-//! All UI state is one `AppState` value, updated by a reducer. Components never change it directly:
-//! they emit commands, which the root executes.
+//! The shared UI state is one `AppState` value, updated by a reducer. Components never change it
+//! directly: they emit commands, which the root executes.
 //!
 //! - `shortcuts`: keyboard shortcuts.
 //! - `url_sync`: keeps the URL in sync with the UI.

@@ -95,7 +95,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         return true;
     }
     if control && key == "Enter" && ui.state.tab == Tab::Build && ui.state.dialog.is_none() {
-        // The editor has the same shortcut, and may have handled it already.
+        // The focused control may have handled this key press already.
         if event.default_prevented() {
             return false;
         }

@@ -42,7 +42,6 @@ pub(super) struct Jump {
     pub(super) serial: u32,
 }
 
-/// The destination of a [`Jump`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum JumpTarget {
     /// The function with this name.
@@ -56,7 +55,7 @@ pub(super) enum JumpTarget {
 pub(super) struct CodeEditorProps {
     /// Code to show in place of the user's file, such as a solution.
     pub(super) read_only: Option<Rc<str>>,
-    /// The source that `mark` and `syntax_error` refer to. The editor maps them through later
+    /// The source that `mark` and `syntax_error` refer to. The editor maps the mark through later
     /// edits.
     pub(super) tested: Option<Rc<str>>,
     /// The lines to mark and to scroll into view.
@@ -144,7 +143,7 @@ fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
     let bundle = use_state(|| BUNDLE.with_borrow(Clone::clone).map(Ok));
     let failures = use_state(|| 0_u32);
 
-    // A failed download increments `failures`, which runs the effect again for the next attempt.
+    // A lost connection increments `failures`, which runs the effect again for the next attempt.
     let set_bundle = bundle.setter();
     let set_failures = failures.setter();
     use_effect_with(*failures, move |&failures| {

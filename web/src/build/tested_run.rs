@@ -56,7 +56,7 @@ impl TestedRun {
         })
     }
 
-    /// Returns the explanation, if the run has failed.
+    /// Returns the explanation of the run's failure, if it has one, even a tolerated one.
     pub(super) fn explanation(&self) -> Option<&Explanation> {
         let explain = || Explanation::new(&self.replay, Some(&self.source), LANGUAGE);
         self.explanation.get_or_init(explain).as_ref()

@@ -5,9 +5,8 @@
 //! long it takes. A worker therefore sends heartbeats between handlers, and the page terminates it
 //! when they stop.
 //!
-//! The only other message is the compiled engine, which the first worker sends to the page and the
-//! page to every later worker. WebKit would otherwise spend seconds on optimizing each worker's
-//! copy.
+//! A worker that compiles the engine sends it to the page, which passes it to every later worker.
+//! WebKit would otherwise spend seconds on optimizing each worker's copy.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -268,7 +267,7 @@ fn post(message: &JsValue) {
     }
 }
 
-/// Serializes a message, or returns `null`, which the receiver treats as a failure.
+/// Serializes a message, or returns `null`, which the page treats as a failure.
 fn to_message(message: &impl Serialize) -> JsValue {
     serde_json::to_string(message).map_or(JsValue::NULL, JsValue::from)
 }

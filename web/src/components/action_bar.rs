@@ -16,8 +16,8 @@ use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 
-/// Renders the bar, if one is needed. The panels are a separate download. While `has_panels` is
-/// `false`, the bar shows the selection's commands in their place.
+/// Renders the bar, if one is needed. `has_panels` is `false` in an embed, and until the panels
+/// have been downloaded.
 pub fn render(ui: &UiContext, has_panels: bool) -> Html {
     let shows_panel = ui.state.panel.is_some() && !ui.state.is_presenting;
     let is_in_panel = has_panels && (ui.is_sandbox() || shows_panel);

@@ -126,7 +126,7 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
 #[derive(PartialEq)]
 struct Offer {
     kind: OfferKind,
-    /// The servers to choose from. Empty if the invited action needs no choice.
+    /// The servers to choose from. Empty if the invited action has no target.
     servers: Vec<ServerId>,
 }
 

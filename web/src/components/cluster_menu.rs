@@ -1,5 +1,4 @@
-//! Explore's one menu, behind the title of its cluster: other clusters, scenarios and the
-//! challenges.
+//! The menu behind the cluster's title in Explore: other clusters, scenarios and the challenges.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::sandbox::CLUSTER_SIZES;

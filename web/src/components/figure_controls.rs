@@ -54,7 +54,7 @@ fn label_and_text(playback: &Playback) -> (String, String) {
             let (label, _) = experiment(playback.run());
             (label, headline + " " + &details)
         }
-        // The figure is playing toward a step, or has yet to be opened.
+        // The figure is between two steps, or has yet to be opened.
         Some((_, Phase::At(_) | Phase::Before(_))) | None => {
             (t!("player-skip").to_owned(), String::new())
         }

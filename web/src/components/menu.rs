@@ -49,8 +49,8 @@ pub fn on_choice(choose: Callback<()>) -> Callback<MouseEvent> {
     })
 }
 
-/// Renders a note on a command's effect, such as "Leaves no majority". Place it inside the control
-/// that it describes, so that screen readers announce both together.
+/// Renders a note on a command's effect, such as "Leaves no majority". Inside a control, screen
+/// readers announce it together with the label.
 pub fn health_note(note: Option<&str>) -> Html {
     html! {
         if let Some(note) = note {

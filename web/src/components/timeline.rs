@@ -153,7 +153,7 @@ struct Scrubber {
     start_us: u64,
     /// CSS pixels per unit of the drawing.
     scale: f64,
-    /// Whether labels are drawn. The numbers of a counterexample's steps replace them.
+    /// `false` while the numbers of a counterexample's steps replace the labels.
     has_labels: bool,
     /// Shared between renders, because scrubbing re-renders the timeline during the drag.
     is_dragging: Rc<RefCell<bool>>,

@@ -195,7 +195,7 @@ fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
     })
 }
 
-/// Renders the text area, which saves every edit as the draft.
+/// Renders the text area, which saves the draft on each `input` event.
 fn text_area(state: &EditorState, props: &EditorProps, run: &Callback<()>) -> Html {
     let oninput = {
         let state = state.clone();

@@ -168,7 +168,8 @@ impl CachedComparison {
 struct ComparisonCache(RefCell<Option<CachedComparison>>);
 
 impl ComparisonCache {
-    /// Returns the results with and without Raft, or `None` if the run has no application.
+    /// Returns the results with and without Raft, or `None` if the run has no application or
+    /// is too large.
     fn get(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
         let mut cache = self.0.borrow_mut();
         if let Some(cached) = &*cache

@@ -17,7 +17,7 @@ const MAX_WORKERS: usize = 8;
 /// The shortest interval between two renders of the progress.
 const RENDER_INTERVAL_MS: u32 = 100;
 
-/// How far a lab is from its answer.
+/// A lab's progress toward its answer.
 pub(super) enum Status {
     /// The inputs are invalid, so there is nothing to measure.
     Invalid,

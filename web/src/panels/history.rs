@@ -14,7 +14,8 @@ const PAGE_LINES: usize = 100;
 /// The most lines that a narrow screen shows in place of the list.
 const PREVIEW_LINES: usize = 3;
 
-/// Everything that can change the list. Comparing it is cheaper than formatting the lines again.
+/// The state of the run that the list depends on. Comparing it is cheaper than formatting the
+/// lines again.
 #[derive(PartialEq)]
 struct Revision {
     generation: u64,

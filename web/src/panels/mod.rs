@@ -2,7 +2,7 @@
 //! the cluster view. They are loaded on demand. Many have a view model in the module of the same
 //! name in `crates/view/src/panels/`.
 //!
-//! To add a panel, create its module and add a match arm to [`panel`].
+//! To add a panel, create its module, and add a `Panel` variant and its match arm in [`panel`].
 
 mod branch_menu;
 mod canvas;

@@ -28,7 +28,7 @@ const INITIAL_ROWS: u64 = 12;
 pub(crate) struct ListHandle {
     /// The scrolling container.
     pub container: NodeRef,
-    /// The spacer element, which is as tall as all rows together.
+    /// The spacer element, whose height gives the scroll bar its range.
     spacer: NodeRef,
     /// First visible row, if the user has scrolled. `None` follows the playhead.
     pub first: UseStateHandle<Option<u64>>,

@@ -1,8 +1,8 @@
 //! Plays a *live cluster*: servers whose code runs in a worker, such as those of the Build tab.
 //!
 //! Like a recording, it has a run of its own, which Explore shows until it is closed. That run
-//! [waits](Run::is_waiting) at the first event that the worker has yet to compute, and changes to
-//! it go through the [`LiveCluster`].
+//! [waits](Run::is_waiting) at the first event that the worker has yet to compute. Actions and
+//! restarts go through the [`LiveCluster`].
 
 use std::rc::Rc;
 

@@ -19,7 +19,7 @@ type Continuation = Box<dyn FnOnce(&Player)>;
 pub(super) struct Loader {
     task: Option<Task>,
     timer: TaskTimer,
-    /// Tells the recording that is loading from an earlier one that it has canceled.
+    /// The ID of the latest recording to begin loading. Any earlier one has been canceled.
     last_recording_id: u64,
 }
 

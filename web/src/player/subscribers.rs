@@ -64,8 +64,8 @@ pub(super) struct Subscribers {
 }
 
 impl Subscribers {
-    /// Starts a round if the last one has ended and is old enough. Waiting for its end keeps the
-    /// listeners at the back of the list from starving.
+    /// During playback, starts a round if the last one has ended and is old enough. Waiting for its
+    /// end keeps the listeners at the back of the list from starving.
     fn advance_round(&mut self, elapsed_ms: f64, is_playing: bool) {
         self.round_age_ms += elapsed_ms;
 

@@ -1,5 +1,5 @@
-//! Reads, plays and verifies a recording, a few milliseconds at a time. The player changes only
-//! once that has succeeded.
+//! Reads a recording, plays it in short time slices, and verifies it. The player shows it only once
+//! that has succeeded.
 
 use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::app::share_link::RECORDING_FILE;

@@ -31,7 +31,7 @@ fn Challenge(ui: &UiContext) -> Html {
     });
     let (view, notice) = &*state;
     let shows_hint = use_state_eq(|| false);
-    // Without the key of a built-in challenge, an embed saves no progress and offers no next one.
+    // An embed gets no key, so that it saves no progress and offers no next challenge.
     let key = if ui.state.is_embed() {
         None
     } else {

@@ -160,7 +160,8 @@ fn has_requests(scenario: &Scenario) -> bool {
     !scenario.cluster.clients.is_empty() || actions(scenario).any(Action::is_request)
 }
 
-/// Returns the election timeout if several servers share a single value, which invites split votes.
+/// Returns the election timeout if there are several servers and all use the same single value,
+/// which invites split votes.
 fn fixed_timeout_us(scenario: &Scenario) -> Option<u64> {
     let cluster = &scenario.cluster;
     let us = cluster.election_timeout.min_us;

@@ -19,8 +19,8 @@ use crate::experiment::{Probe, Series};
 /// The number of crashes that are simulated for an [`ElectionTiming`], as in the paper.
 pub const CRASHES: u64 = 1_000;
 
-/// The number of standard errors by which a result must miss its tolerance to differ. A preset
-/// makes about 30 comparisons, so each uses a 99.9% confidence interval.
+/// The number of standard errors by which a result must miss its tolerance to differ. Figure 16
+/// needs about 30 comparisons, so each uses a 99.9% confidence interval.
 const Z_DIFFERS: f64 = 3.29;
 
 /// The shortest and the longest election timeout, in microseconds.

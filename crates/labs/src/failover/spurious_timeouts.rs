@@ -6,7 +6,7 @@
 //! by a *streak* of three losses with a probability of one in a million. That is 630 timeouts per
 //! follower and year.
 //!
-//! Links keep messages in order, so one slow heartbeat also holds up those that follow it.
+//! Links normally keep messages in order, so one slow heartbeat can hold up those that follow it.
 
 use raftworks_sim::{DelayDistribution, DistributionShape, LinkSettings, ServerId};
 

@@ -87,7 +87,7 @@ fn requested_actions(mut actions: &[Action]) -> &[Action] {
 }
 
 /// Returns the label to which the target of `action` is appended, or `None` if the result of
-/// [`action_label`] is shown without a target.
+/// [`action_label`] is shown unchanged.
 fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
     let is_all_links = is_two_way && action.selectors()[1] == Some(&Selector::All);
     let name = match action {

@@ -1,8 +1,8 @@
 //! Draws a log entry as a cell, in a log or in flight.
 //!
-//! A cell has the color and the number of its entry's term, and the command below it, as in Figure
-//! 6 of the paper. It is filled if the server knows that the entry is committed, and hollow
-//! otherwise.
+//! A cell has the color of its entry's term. In full detail, it shows the term with the command
+//! below it, as in Figure 6 of the paper. In a log, it is filled if the server knows that the entry
+//! is committed, and hollow otherwise.
 
 use raftworks_sim::Term;
 

@@ -67,7 +67,7 @@ impl Context<'_> {
     }
 
     /// Returns the term whose color stands for `term`. That is term 0, which is gray, for an
-    /// election that only repeats earlier ones.
+    /// election that follows several failed ones.
     pub(super) fn color(&self, term: Term) -> Term {
         if self.pacer.is_gray(term) {
             Term(0)

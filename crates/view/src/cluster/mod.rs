@@ -18,10 +18,10 @@
 //! says what a participant has just decided or learned. A *plate* is the box behind a few words.
 //!
 //! - `geometry`, `text`: boxes, routes, and text that fits.
-//! - `seating`, `layout`, `window`, `flight`: the order of the servers, their positions, the visible
-//!   indexes, and the way of each message.
-//! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `annotations`: the
-//!   drawn elements.
+//! - `seating`, `layout`, `window`, `flight`: the order of the servers, their positions, the
+//!   visible indexes, and the way of each message.
+//! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `annotations`:
+//!   the drawn elements.
 //! - `painter`, `context`: assembly, caching and hit testing.
 //! - `cluster.css`: the color palette and the styles of all drawn elements.
 //! - `legend`: the key to the shapes.
@@ -84,7 +84,7 @@ pub struct DisplayOptions {
 /// A message that led to a violation, drawn as an arrow between two servers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CauseArrow {
-    /// The server at which the arrow starts. Its term colors the arrow, unless that is faulty.
+    /// The server at which the arrow starts. Its term colors the arrow, unless `is_faulty` is set.
     pub from: ServerId,
     /// The server at which the arrow points.
     pub to: ServerId,

@@ -40,7 +40,7 @@ const TAG_HEIGHT_EM: f64 = 1.3;
 
 // The following lengths are multiples of the server's radius.
 
-/// The radius of the mark around a server.
+/// The radius of the outline that can mark a server as selected or focused.
 const MARK_RADIUS: f64 = 1.33;
 /// The distance from a leader's center to the corners of its hexagon.
 const HEXAGON_RADIUS: f64 = 1.12;

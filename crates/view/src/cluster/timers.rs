@@ -71,7 +71,7 @@ pub(super) fn election_deadline(host: &Host) -> Option<Time> {
     node.timer()
 }
 
-/// Returns the timeouts that the scenario will force at a known time.
+/// Returns the timeouts that the steps scheduled so far will force.
 fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
     let steps = &world.scenario().steps;
     if !steps.iter().any(|step| timeout_target(step).is_some()) {

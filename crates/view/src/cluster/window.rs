@@ -80,7 +80,7 @@ impl LogWindow {
         self.first = self.first.clamp(1, self.max_first);
     }
 
-    /// Moves the window as little as is needed to include `index`.
+    /// Moves the window so that it includes `index`.
     fn reveal(&mut self, index: u64) {
         let min_first = index.saturating_sub(self.columns - 1);
         self.first = self.first.max(min_first).min(index);

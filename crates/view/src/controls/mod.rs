@@ -1,10 +1,10 @@
 //! The controls that act on a selected server, link, message or client, or on the whole cluster.
 //!
 //! A control is a line of the scenario language with a name. For example, "Crash" is
-//! `crash {server}`, where `{server}` is a *gap* that the selection fills. Only the common lines
-//! have a control, and the user can type all the others.
+//! `crash {server}`, where `{server}` is a *gap* that the selection fills. Only the common actions
+//! have a control, and the user can type the others.
 //!
-//! - `table`: every control, with its lines.
+//! - `table`: the definitions of the controls, with their lines.
 //! - `button`, `picker`: the two kinds of control.
 //! - `repair`: the buttons that undo the active faults.
 //! - `target`: the selection, which fills the gaps in a line.
@@ -31,10 +31,10 @@ pub use repair::{Repair, repairs};
 pub(crate) use target::{is_cut, is_isolated};
 pub use typed_line::{LineError, example_line, parse_line};
 
-/// Returns why `actions` would all be skipped now, or `None` if one of them would have an effect.
+/// Returns why `actions` would all be skipped now, or `None` if one of them may have an effect.
 ///
-/// It tries them on a copy of the cluster, so that no control repeats the simulator's
-/// preconditions.
+/// Where possible, it tries them on a copy of the cluster, so that no control repeats the
+/// simulator's preconditions.
 pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> {
     // An external node cannot be copied. A trial would run it, and replay it from its start.
     if world.is_live_external() {

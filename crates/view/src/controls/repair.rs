@@ -136,8 +136,8 @@ impl Repair {
     }
 }
 
-/// Returns the second line of the Repair button if `fault` is the only one: what the fault affects
-/// or, where that would not be obvious, what the button does about it.
+/// Returns the second line of the Repair button if `fault` is the only one, such as "S2" or
+/// "readmit S2".
 fn remedy(fault: &ActiveFault) -> String {
     match fault {
         ActiveFault::Servers(fault, servers) => match (fault, &servers[..]) {

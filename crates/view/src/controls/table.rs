@@ -1,4 +1,4 @@
-//! Every control of the playground, as lines of the scenario language.
+//! Defines buttons and pickers as lines of the scenario language.
 //!
 //! Semicolons separate lines. The selection fills gaps such as `{server}`, and the value of a
 //! choice fills `{}`. The compiler cannot check the lines, so the tests perform all of them.

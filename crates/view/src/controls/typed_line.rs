@@ -30,8 +30,8 @@ pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
     let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
     let rest = rest.trim_start();
 
-    // `disk` and `duplicate` start both a setting and an action. The setting has a single duration
-    // or percentage, as in `disk 5ms` and `duplicate 5%`.
+    // `disk` and `duplicate` start both a setting and an action. The setting has a single
+    // argument, as in `disk 5ms` and `duplicate 5%`.
     let is_amount = rest.starts_with(|letter: char| letter.is_ascii_digit())
         && rest.ends_with(['s', '%'])
         && !rest.contains(' ');

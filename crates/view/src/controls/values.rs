@@ -1,6 +1,6 @@
 //! Reads the current value of each picker from the world, in the words of the scenario language.
 //!
-//! A picker compares that text with the values of its choices. A state that no line can express,
+//! A picker compares that text with the values of its choices. A state without a single value,
 //! such as servers with different settings, is returned as a phrase for the user and matches no
 //! choice. `None` hides the picker.
 

@@ -13,8 +13,7 @@ use super::sentence::sentence;
 use super::{Sentence, servers};
 use crate::t;
 
-/// Describes an action in the imperative, or says why it was skipped. `groups` are the servers that
-/// its selectors matched.
+/// Describes an action, or says why it was skipped. `groups` are the servers that it resolved to.
 pub(crate) fn action_sentence(
     action: &Action,
     groups: &[Vec<ServerId>],

@@ -118,7 +118,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
 /// Describes the event that led from `before` to `after`, for a list of events from different
 /// times.
 ///
-/// Such a list can mention several entries with the same index, so each is named with its term.
+/// Such a list can mention several entries with the same index, so terms are added where possible.
 pub fn event_with_terms(before: &ScenarioWorld, after: &ScenarioWorld) -> String {
     let Some(event) = after.last_event() else {
         return initial_sentence().text;

@@ -43,7 +43,7 @@ pub(super) fn observed_note(server: ServerId, note: &Note) -> Sentence {
         _ => return usual,
     };
 
-    // The restatement in the paper's terms would bring the presumed reason back.
+    // The paper's terms would bring the presumed reason back.
     Sentence {
         text,
         paper: "",

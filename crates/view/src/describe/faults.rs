@@ -34,7 +34,7 @@ pub(super) fn fault_targets(fault: &Fault) -> [Option<&Selector>; 2] {
     }
 }
 
-/// Describes an action on the links along `route`, such as "from server 1 to server 2". Returns
+/// Describes an action on the links along `route`, such as "from S1 to S2". Returns
 /// `None` for any other action.
 pub(super) fn link_action_text(action: &Action, route: &str) -> Option<String> {
     Some(match action {

@@ -2,8 +2,8 @@
 //! shared by all parts of the UI.
 //!
 //! The functions choose messages from the catalogs (see [`crate::i18n`]) and supply their
-//! arguments. Text that only one feature needs lives with that feature. Errors, such as violations
-//! and refusals, are worded by their own `Display` implementations.
+//! arguments. Text that only one feature needs usually lives with that feature. Errors, such as
+//! violations and refusals, are worded by their own `Display` implementations.
 //!
 //! - `events`, `decisions`, `actions`, `outcomes`, `faults`: what happened in an event, and why.
 //! - `external`: what was observed in an event of another implementation.

@@ -30,7 +30,7 @@ pub fn client_name(client: u32) -> String {
     }
 }
 
-/// Formats a list of servers, as in "servers 1, 2 and 3".
+/// Formats a list of servers, as in "S1, S2 and S3".
 pub fn servers(ids: &[ServerId]) -> String {
     match ids {
         [] => t!("event-no-server").to_owned(),

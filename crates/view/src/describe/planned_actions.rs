@@ -49,7 +49,7 @@ pub fn planned_step(step: &ScenarioStep) -> String {
     }
 }
 
-/// Returns a short title for actions that are performed together, such as "Crash server 3". A pair
+/// Returns a short title for actions that are performed together, such as "Crash S3". A pair
 /// that does the same to both directions of a link is described as one action. Otherwise the first
 /// action gives the title, which is empty if there are no actions.
 pub fn action_title(actions: &[Action]) -> String {

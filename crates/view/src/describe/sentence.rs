@@ -1,13 +1,12 @@
 //! Defines `Sentence`, a description of something that happened in a run. Each sentence
-//! also carries the same statement in the Raft paper's terms, and a reference to the relevant
-//! section of the paper.
+//! can also carry the Raft paper's terms for it, and a reference to the relevant section.
 
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
     /// The text shown to the user.
     pub text: String,
-    /// A restatement in the paper's terminology. Empty if there is none.
+    /// The paper's term or rule for what happened, such as "leaderCommit". Empty if there is none.
     pub paper: &'static str,
     /// The section or figure of the paper. Empty if none applies.
     pub section: &'static str,

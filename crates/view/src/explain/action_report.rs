@@ -18,10 +18,10 @@ use crate::t;
 #[derive(Default)]
 pub struct ActionReporter(RefCell<Option<LastAction>>);
 
-/// A cache entry. It is valid for any run with the same `seed` and `actions`.
+/// A cache entry, keyed by `seed` and `actions`.
 struct LastAction {
     seed: u64,
-    /// The user's actions, up to and including the last one.
+    /// The user's actions, up to and including the one that is reported on.
     actions: Vec<RunAction>,
     /// The [first event](first_event) of the action, and the start of its report. `None` if the
     /// action and those simultaneous with it were skipped.

@@ -1,6 +1,6 @@
 //! Explanations of what is happening in a run, and why.
 //!
-//! - `status`: the cluster's state in a few sentences, such as who leads and which servers are down.
+//! - `status`: the cluster's state in a few sentences, such as who leads and what has failed.
 //! - `journal`: the lines of a run's history, such as a crash or the result of a write.
 //! - `narration`: the caption next to the cluster view.
 //! - `selection`: the caption about a selected server, link, message or client.

@@ -47,7 +47,7 @@ pub enum RowKind {
     LocalWork,
     /// A server's timer fires.
     Timer,
-    /// A client sends or retries a request.
+    /// A client's timer fires, for example to send or retry a request.
     Client,
     /// A step of the scenario, a recorded action of the user, or a step in joining a server.
     Planned,
@@ -368,7 +368,7 @@ fn text_without_entries(body: &Body<Command>) -> String {
                 t!("panel-no").to_owned()
             }
         }
-        // The row shows only the name of any other message.
+        // The row omits the contents of any other message.
         _ => String::new(),
     }
 }

@@ -10,8 +10,8 @@ use raftworks_sim::{Action, Index, Selector, ServerId, Time};
 use crate::{i18n, t};
 
 /// The scenario. After three writes, it waits for a second leader and sends it a fourth, which
-/// fills the logs on a phone. S3 has the shortest election timeout, so that the story is the same
-/// whenever the user clicks.
+/// fills the logs on a phone. S3 times out before S2, so that the story is the same whenever the
+/// user clicks.
 pub const TEXT: &str = "title \"Crash the leader\"
 hide indexes terms
 servers 3

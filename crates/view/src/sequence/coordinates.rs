@@ -82,7 +82,7 @@ impl<'a> Plot<'a> {
         self.window.x_of(time.0, self.width)
     }
 
-    /// Returns the indexes of the events inside the window.
+    /// Returns the indexes of the events inside the window, excluding its left edge.
     pub fn range(&self) -> Range<u64> {
         let ViewWindow { from, span } = self.window;
         self.number_at(from)..self.number_at(from + span)

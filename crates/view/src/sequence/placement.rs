@@ -94,7 +94,7 @@ pub(super) struct LabelPlacer {
 }
 
 impl LabelPlacer {
-    /// Centers `text` on the first of `positions` that is free, and returns that position. Draws
+    /// Draws `text` at the first of `positions` that is free, and returns that position. Draws
     /// nothing if they are all taken or out of view.
     pub(super) fn place(
         &mut self,

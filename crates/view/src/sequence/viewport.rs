@@ -10,7 +10,7 @@ const INITIAL_SPAN_US: f64 = 400_000.0;
 /// Maximum span as a multiple of the run's length. The excess leaves space after the playhead.
 const MAX_SPAN_FACTOR: f64 = 1.15;
 
-/// The part of the window that needs no scrolling, as fractions of the span from the left edge.
+/// Bounds within which `reveal` does not scroll, as fractions of the span from the left edge.
 const LEFT_LIMIT: f64 = 0.04;
 const RIGHT_LIMIT: f64 = 0.88;
 /// Fraction of the span that is shown before a position after scrolling back to it, unless the run

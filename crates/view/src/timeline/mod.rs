@@ -85,7 +85,7 @@ pub struct TimelineView {
     pub bands: Vec<TermBand>,
     /// The [outages](raftworks_check::downtime), in timeline units and chronological order.
     pub downtime: Vec<std::ops::Range<f64>>,
-    /// SVG path data with a tick of height 1 for each commit.
+    /// SVG path data with ticks of height 1 for the commits. Close commits share a tick.
     pub commits: String,
     /// Time at the left edge, in microseconds.
     pub start_us: u64,

@@ -47,7 +47,7 @@ impl Speed {
         rate.map_or(Speed::Normal, Speed::Fixed)
     }
 
-    /// Returns the initial speed for `scenario`.
+    /// Returns the speed that suits `scenario` in an embed's default view.
     ///
     /// An `application` compares how long Raft and a CRDT take, which needs an even clock. Its
     /// drawing has no words or labels to wait for.

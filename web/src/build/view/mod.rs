@@ -193,7 +193,7 @@ fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
         ("run-tests", t!("tab-run"), on_run.reform(|_| ()))
     };
 
-    // After a pass, the brief's button for the next stage is filled, so this one is only outlined.
+    // This button must not compete with the brief's filled button for the next stage.
     let shows_result = matches!(frame.state.brief(), Brief::Result(_));
     let has_filled_button = shows_result && !frame.is_edited && frame.next_stage().is_some();
     let class = classes!(

@@ -20,7 +20,7 @@ const MOUSE_REACH_PX: f64 = 8.0;
 pub(super) struct Drag {
     last_x: f64,
     column_width: f64,
-    /// Whether the logs have moved. If so, the click that ends the drag selects nothing.
+    /// Whether the pointer has moved far enough to scroll. If so, the final click selects nothing.
     has_scrolled: bool,
 }
 
@@ -129,7 +129,7 @@ impl Surface {
         }
     }
 
-    /// Adds up fractions of `columns`, and returns whether the logs have moved.
+    /// Adds up fractions of `columns`, and returns whether the sum was enough to scroll.
     fn scroll_gradually(&self, columns: f64) -> bool {
         let total = self.pending_scroll.get() + columns;
         let whole = total.round_ties_even() as i64;

@@ -162,8 +162,8 @@ impl Playback {
 
     /// Passes the labels of a frame of `wall_ms` to the announcer.
     pub(in crate::player) fn announce(&mut self, wall_ms: f64, tab: Tab) {
-        // A looping clip would keep a screen reader talking over the page that embeds it. A cluster
-        // that runs an application draws no labels.
+        // A looping clip would keep a screen reader talking over the page that embeds it. An
+        // application is normally shown in the Raft vs. CRDTs view, which draws no labels.
         if self.clip().looping || self.run.scenario().cluster.application.is_some() {
             return;
         }

@@ -132,8 +132,8 @@ impl Playback {
         self.head_for(Destination::Replay(end, replayed));
     }
 
-    /// Returns the steps of the run, which are cached until it moves beyond the part that was
-    /// searched.
+    /// Returns the cached steps, or finds them again if the run has changed or has moved beyond the
+    /// part that was searched.
     pub(super) fn steps(&self) -> Rc<Steps> {
         let mut cache = self.steps.borrow_mut();
         cache.take_if(|steps| steps.is_outrun_by(&self.run));
@@ -173,7 +173,7 @@ mod tests {
     use crate::player::Player;
 
     const FRAME_MS: f64 = 16.0;
-    /// The longest acceptable step of any scenario, and of a chapter, as the user watches it.
+    /// The longest acceptable step of any scenario, in wall-clock time.
     const MAX_STEP_MS: f64 = 35_000.0;
     const MAX_CHAPTER_STEP_MS: f64 = 15_000.0;
 

@@ -20,8 +20,8 @@ const MAX_REPLACED_RUNS: usize = 16;
 /// The part of a tab's undo history that is not in its run.
 #[derive(Default)]
 pub(super) struct History {
-    /// The actions that the run already had when it replaced another. They cannot be undone one by
-    /// one: Undo returns to the replaced run instead.
+    /// The actions that the run already had when it replaced the last of `earlier`. They cannot be
+    /// undone one by one: Undo returns to that run instead.
     inherited: Vec<RunAction>,
     /// The actions of each command that performed more than one. They are looked up by value, so a
     /// group stays valid when its actions are undone and redone.

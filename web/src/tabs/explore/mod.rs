@@ -190,8 +190,7 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
     html! { <div class="panel-body">{ body }</div> }
 }
 
-/// Chip that reports a violation, or a read that is not checked. The UI reserves red for
-/// violations.
+/// Chip that reports a violation, or a read that is not checked. Only a violation makes it red.
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| {

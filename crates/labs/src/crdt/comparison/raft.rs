@@ -19,7 +19,7 @@ use super::{Execution, RequestRecord, SystemHistory};
 pub(super) struct RaftSystem {
     app: ExampleApp,
     servers: Vec<AppStateMachine>,
-    /// The request in each log entry, omitting entries that are retries.
+    /// The position of each request that has taken effect, by the log index at which it did.
     request_at_index: BTreeMap<Index, usize>,
     /// The position of each request, by its client and sequence number.
     positions: BTreeMap<(ClientId, u64), usize>,

@@ -13,7 +13,7 @@ pub use sweep::{SweepPoint, sweep_chart};
 
 use crate::t;
 
-/// The font size of tick labels, in CSS pixels.
+/// The font size of tick labels, axis titles and the key, in CSS pixels.
 const TICK_FONT: f64 = 13.0;
 /// The font size of all other text, in CSS pixels.
 const LABEL_FONT: f64 = 14.0;

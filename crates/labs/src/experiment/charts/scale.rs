@@ -39,8 +39,8 @@ impl AxisUnit {
         }
     }
 
-    /// Rounds a value for display. A duration gets the unit that suits it, such as "18 ms" or "1
-    /// s".
+    /// Rounds a value for display. A duration gets the unit that suits it, such as "18 ms" or
+    /// "1 s".
     pub fn format(self, value: f64) -> String {
         match self {
             _ if value.is_nan() => describe::NO_VALUE.to_owned(),

@@ -179,7 +179,7 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
-    /// Marks the infinite values, which the lines skip, at the top of the plot.
+    /// Marks each infinite `SweepPoint::value` at the top of the plot, because its line skips it.
     fn draw_infinite_values(&self, drawing: &mut Drawing) {
         for (index, point) in self.points.iter().enumerate() {
             if point.value.is_infinite() {

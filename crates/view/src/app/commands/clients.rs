@@ -180,7 +180,7 @@ fn after_abandoning(world: &ScenarioWorld, client: ClientId, request: Action) ->
 /// Returns the servers on the sides of clients 0 and 1, while the network is partitioned.
 fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
     let sides = world.side_clients()?.sides.as_ref()?;
-    // An external implementation gets requests from the user's client alone.
+    // With an external implementation, the buttons use only the user's client.
     if world.is_live_external() || world.sides().len() < 2 {
         return None;
     }

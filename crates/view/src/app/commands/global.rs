@@ -275,10 +275,9 @@ pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
         .collect()
 }
 
-/// Returns every keyboard shortcut with its effect, for the help dialog.
+/// Returns the keyboard shortcuts that the help dialog lists, each with its effect.
 pub fn shortcuts(world: &ScenarioWorld) -> Vec<(&'static str, String)> {
-    // The front end binds these itself, because they depend on the focus or are alternatives to
-    // another shortcut.
+    // These keys are not in the command table. The front end binds them itself.
     let unlisted = [
         ("/, Ctrl+K", t!("keys-search")),
         ("Ctrl+Z", t!("command-undo")),

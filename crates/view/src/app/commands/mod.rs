@@ -1,11 +1,10 @@
 //! Defines the commands that a user can give the playground, as opposed to the commands in the Raft
 //! log.
 //!
-//! Buttons, context menus, keyboard shortcuts, the command palette (`/`) and the JavaScript API all
-//! produce the same [`UiCommand`] values. A command is plain data; the front end that owns the
-//! player executes it.
+//! Buttons, context menus, keyboard shortcuts and the command palette (`/`) produce the same
+//! [`UiCommand`] values. A command is plain data; the front end that owns the player executes it.
 //!
-//! - `global`: the commands that are always available.
+//! - `global`: the commands that need no selection.
 //! - `context_menu`: the commands for a selection.
 //! - `clients`: the commands that send writes and reads.
 //! - `palette`: the list of all of them.

@@ -82,8 +82,8 @@ fn wrap_small_print(text: &str, viewport: Viewport) -> Vec<String> {
     lines
 }
 
-/// Renders a caption as SVG text elements: the first sentence on one or two lines, and the rest in
-/// small print, for which the image has `reserved_lines` lines.
+/// Renders a caption as SVG text elements: a headline on one or two lines, and the rest in small
+/// print, for which the image has `reserved_lines` lines.
 pub(super) fn draw(text: &str, viewport: Viewport, reserved_lines: usize) -> Vec<String> {
     let (headline, rest) = split_headline(text, viewport);
     let mut elements = Vec::new();

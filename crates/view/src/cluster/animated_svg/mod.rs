@@ -1,8 +1,8 @@
 //! Renders part of a run as a self-contained SVG that is animated by CSS alone.
 //!
-//! The run is played by the same pacer as in the playground. Each distinct piece of markup is
-//! written once, with keyframes that make it visible at the right times and move it. A time range
-//! of zero length produces a still image.
+//! The run is played by the same pacer as in the playground. A piece of markup is reused across
+//! frames, with keyframes that make it visible at the right times and move it. A time range of zero
+//! length produces a still image.
 
 mod captions;
 mod css;

@@ -14,15 +14,14 @@ use crate::timeline::{Pacer, Plan, Progress, Stop};
 
 /// The longest screen time for which a motion is taken to be straight and even.
 const MAX_INTERVAL_MS: f64 = 140.0;
-/// The time by which the still frame precedes the end of the animation, in milliseconds.
+/// The time before the end of the animation at which its last frame is sampled, in milliseconds.
 const STILL_BEFORE_END_MS: f64 = 10.0;
 /// Identifies the selection outline, which exported images omit.
 const SELECTION_CLASS: &str = "class=\"mark\"";
 
 /// An animation in progress.
 pub(super) struct Recorder {
-    /// Each change of the caption so far, of which the last is on screen. `None` removes the
-    /// caption.
+    /// The captions so far, of which the last is the current one. `None` stands for no caption.
     captions: Vec<Option<String>>,
     /// Number of lines reserved for the small print of captions.
     small_lines: usize,
@@ -176,9 +175,9 @@ impl Recorder {
     pub(super) fn finish(self) -> Animation {
         let duration_ms = self.duration_ms;
 
-        // Choose the frame to show where nothing moves. The last one is the most informative, but a
-        // cluster without captions is a placeholder, and the playground takes over at its first
-        // frame.
+        // Choose the frame to show if the image is not animated. The last one is the most
+        // informative, but a cluster without captions may be a placeholder, from whose first frame
+        // the playground then takes over.
         let is_placeholder =
             self.options.subject == ImageSubject::Cluster && !self.options.has_captions;
         let still_ms = if is_placeholder {

@@ -240,7 +240,7 @@ impl Keyframe {
     }
 
     /// Formats the keyframe as CSS declarations. A sprite that ever `fades` needs its opacity in
-    /// all.
+    /// every keyframe.
     fn declaration(self, fades: bool) -> String {
         match self {
             Keyframe::At(at, opacity) => {

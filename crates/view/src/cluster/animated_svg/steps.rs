@@ -9,8 +9,8 @@ use crate::timeline::{Pacer, Progress, Stop, reading_ms};
 
 /// The simulated time that is animated before each step, in microseconds.
 const LEAD_IN_US: u64 = 10_000;
-/// The pause at a step for each word of its caption, in milliseconds. It is short, so that the
-/// viewer soon reaches the last step.
+/// The pause at an intermediate step for each word of its caption, in milliseconds. It is short, so
+/// that the viewer soon reaches the last step.
 const MS_PER_WORD: f64 = 200.0;
 /// Maximum number of events that are animated before each step, which bounds the size of the file.
 const MAX_LEAD_IN_EVENTS: u64 = 100;

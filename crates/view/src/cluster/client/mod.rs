@@ -1,4 +1,4 @@
-//! Draws each client as a card with its latest request and the result, and the attacker's card.
+//! Draws the cards of the clients, with their requests and results, and the attacker's card.
 //!
 //! [`add_cards`] decides who gets a card and on which side of a partition. [`CardView`] holds what
 //! a card says, and chooses the longest wording that fits when it is drawn.
@@ -213,8 +213,8 @@ fn card_line(area: RoundedBox, dy: f64) -> TextBox {
     TextBox::centered(at, FONT_SHARE * area.height, area.width - 2.0 * PADDING)
 }
 
-/// Returns the CSS classes of a client's card. With a `tone`, the card gets the term color of the
-/// server that the client takes for the leader.
+/// Returns the CSS classes of a client's card. With a `tone` other than a refusal, the card gets
+/// the term color of the server that the client takes for the leader.
 fn card_class(cx: &Context<'_>, id: u32, tone: Option<Tone>) -> String {
     let color = if tone.is_some()
         && let Some(client) = cx.world.clients().get(id as usize)

@@ -51,7 +51,7 @@ impl Request {
 
         match self {
             Request::Write { key, value } => {
-                // A quoted key may have several words, of which the first stays whole.
+                // A quoted key may have several words. A first word without `=` stays whole.
                 let (kept, rest) = match key.find(' ') {
                     Some(space) if !key[..space].contains('=') => key.split_at(space + 1),
                     _ => ("", key.as_str()),
@@ -65,7 +65,7 @@ impl Request {
     }
 }
 
-/// What has become of a request so far.
+/// The state or the result of a request, as a card shows it.
 #[derive(Clone, PartialEq, Debug)]
 pub(in crate::cluster) enum Outcome {
     /// Words without arguments, such as "succeeded".

@@ -77,8 +77,7 @@ pub(in crate::cluster) struct Course {
     ends: [RoundedBox; 2],
     /// Whether the message will be dropped because its link is cut.
     is_cut: bool,
-    /// Whether the receiver is down. The message then goes all the way, to be lost at the right
-    /// place.
+    /// Whether the receiver is a server that was down when the course was planned.
     is_futile: bool,
     /// The position on the route at which a cut has its bar.
     bar: f64,
@@ -225,7 +224,7 @@ impl Course {
         }
 
         // If the words do not fit between the ends, a message to or from a client stays a dot. The
-        // client's card has the words too.
+        // client's card shows the state of its request anyway.
         (way >= 0.0 || shown.message.id.servers().is_some()).then_some(shape)
     }
 
@@ -283,8 +282,8 @@ impl Course {
         cost
     }
 
-    /// Returns the part of `free` that best avoids the `others`, and its cost. With reduced motion,
-    /// that part is a single position.
+    /// Returns the part of `free` whose trims and overlaps cost the least, and that cost. With
+    /// reduced motion, the part is a single position.
     fn best_span(&self, cx: &Context<'_>, free: Span, others: &[&Course]) -> (Span, f64) {
         let mut best = free;
         let mut best_cost = f64::MAX;
@@ -332,7 +331,7 @@ impl Course {
         candidates
     }
 
-    /// Sums up by how many pixels the words of this message overlap something along `span`.
+    /// Returns the cost of the overlaps of this message's words along `span`, in weighted pixels.
     fn overlap(&self, span: Span, layout: &Layout, others: &[&Course]) -> f64 {
         if !self.shape.has_words() {
             return 0.0;

@@ -51,7 +51,7 @@ pub(super) struct Flight {
 }
 
 /// Returns the flights of the messages to draw, in the pacer's order. Those in `known` keep their
-/// way.
+/// way as long as it suits their message.
 pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
     let messages: Vec<ShownMessage<'_>> = cx.pacer.messages().collect();
 

@@ -1,8 +1,8 @@
 //! Computes where the servers, their logs and the clients go.
 //!
 //! The network takes the left half of the picture, and the logs take the right. Each server has a
-//! row. Usually the server sits in that row, which is then its lane. If the rows are too thin for
-//! that, the servers form a plain ring, in the same order from top to bottom.
+//! row. Usually the server sits in that row, which is then its lane. If the rows are too thin or
+//! too many for that, the servers form a plain ring, in the same order from top to bottom.
 //!
 //! The layout is computed in CSS pixels for the actual viewport, rather than scaled from a fixed
 //! size, so that text never shrinks below a legible size. Most lengths are multiples of the font
@@ -46,7 +46,7 @@ const MIN_MARGIN: f64 = 3.0;
 const MAX_MARGIN: f64 = 12.0;
 const WIDTH_PER_MARGIN: f64 = 60.0;
 const MARGIN_OFFSET: f64 = 3.0;
-/// The room that cards and the surroundings of a server leave before the roles and labels.
+/// The least gap from a card or a server's tag to the roles and labels, in pixels.
 const STATUS_GAP: f64 = 8.0;
 
 /// The font size starts from this base, and grows by a pixel for each [`WIDTH_PER_FONT`] of width.
@@ -55,11 +55,11 @@ const WIDTH_PER_FONT: f64 = 125.0;
 /// The factor by which presentation mode enlarges the font, if there is room.
 const PRESENTATION_ZOOM: f64 = 1.35;
 
-/// Width of the longest label, in ems (multiples of the font size).
+/// The width set aside for a label, in ems (multiples of the font size).
 const LABEL_EMS: f64 = 13.6;
 const LABEL_HEIGHT_EMS: f64 = 1.45;
 const SMALL_FONT_EMS: f64 = 0.84;
-/// The width of the picture that the font size aims to leave.
+/// The font shrinks, down to `MIN_FONT`, to keep the picture about this many ems wide.
 const MIN_WIDTH_EMS: f64 = 30.0;
 /// Height of the header and of the footer, in ems, unless the picture is short.
 const HEADER_EMS: f64 = 1.9;

@@ -1,4 +1,4 @@
-//! Seats the servers on an ellipse, for clusters that have no room for lanes.
+//! Seats the servers on an ellipse, if the rows are too thin or too many for lanes.
 
 use std::f64::consts::PI;
 
@@ -19,14 +19,14 @@ const FONT_PER_PITCH: f64 = 0.6;
 const LANE_PER_PITCH: f64 = 0.94;
 const CELL_PER_PITCH: f64 = 0.78;
 
-/// The width of the picture that the font size aims to leave, in ems.
+/// The font shrinks, down to `MIN_FONT`, to keep the picture about this many ems wide.
 const MIN_WIDTH_EMS: f64 = 66.0;
 /// The width between the network and the logs, with and without a column for the labels.
 const LABEL_COLUMN_EMS: f64 = LABEL_EMS + 2.0;
 const NARROW_COLUMN_EMS: f64 = 2.8;
 /// The height that the cards above and below the ring get in addition to their own, in pixels.
 const CARDS_PADDING: f64 = 8.0;
-/// The greatest radius of a server, as a share of the ring's width.
+/// The greatest radius of a server, as a share of the width of the ring's area.
 const MAX_RADIUS_SHARE: f64 = 0.085;
 
 /// The least part of the perimeter that each server takes, and that is left over, in server radii.

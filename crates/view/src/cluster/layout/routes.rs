@@ -16,7 +16,7 @@ const HALF_MESSAGE_EMS: f64 = 1.3;
 const END_TOLERANCE: f64 = 0.1;
 
 impl Layout {
-    /// Returns the straightest route between two points that keeps away from all other servers.
+    /// Returns a route between two points, which tries to bend around the servers in its way.
     pub(in crate::cluster) fn route(&self, from: Point, to: Point) -> Route {
         // Both directions take the same way.
         if (to.y, to.x) < (from.y, from.x) {

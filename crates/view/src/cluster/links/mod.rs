@@ -1,7 +1,7 @@
 //! Draws the links between the servers, and names their faults.
 //!
-//! A healthy link is visible only between a leader and its follower. The others appear when the
-//! user points at the picture or selects one of their ends, so that any link can be selected.
+//! A healthy link is usually hidden, unless it joins a leader and its follower. It appears when the
+//! user selects one of its ends, for example, so that any link can be selected.
 
 mod faults;
 mod labels;
@@ -66,7 +66,7 @@ pub(super) enum Emphasis {
     /// A wall shows that the link is cut.
     Walled,
     Idle,
-    /// A follower hears from its leader over the link, or the scenario is a challenge.
+    /// The link joins a leader and its follower, or the scenario is a challenge.
     Used,
     /// The caption is about links, or the selected server or link shares an end with this one.
     Offered,
@@ -195,7 +195,7 @@ impl LinkView {
 
     /// Draws the link along `route`, between the servers at its `ends`.
     pub(super) fn draw(&self, route: Route, ends: [RoundedBox; 2], font: f64) -> SvgPart {
-        // A link through a wall is drawn without faults, because the wall shows the cut.
+        // A `Walled` link is drawn without faults, because the wall shows the cut.
         let [forward, reverse] = if self.shows_fault() {
             self.faults
         } else {

@@ -1,7 +1,7 @@
 //! Assembles the parts of the cluster view. `poses` moves them from frame to frame, and `hit_test`
 //! finds what is under the pointer.
 //!
-//! An event changes only a few parts. Each element is first described by a small value, and is
+//! An event changes only a few parts. Most elements are first described by a small value, and are
 //! drawn again only if that value differs from last time.
 
 mod hit_test;

@@ -66,7 +66,7 @@ impl Painter {
         Pose::Stroke(left)
     }
 
-    /// Returns how far the servers have moved to their new seats, from 0 to 1.
+    /// Returns the elapsed fraction of the move to new seats, or 1 if there is no such move.
     pub(super) fn reseating_progress(&self, pacer: &Pacer) -> f64 {
         let Some(Reseating { since_ms, .. }) = self.reseating else {
             return 1.0;

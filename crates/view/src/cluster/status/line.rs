@@ -1,7 +1,7 @@
 //! Composes the status line in a server's lane.
 //!
-//! The line states the role and the faults. While the server has a label, such as "refuses: S2’s
-//! log is behind", the label takes the place of the line, so that two labels can never collide.
+//! The line states the role and the faults. A label, such as "refuses: S2’s log is behind", is
+//! shown in place of the line, so that the labels of two servers do not collide.
 
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
 use raftworks_sim::{Address, Host, Role, ServerId};
@@ -64,8 +64,8 @@ impl StatusView {
         let has_value = (cx.shows(Details::VALUES) || is_about_values) && host.is_up();
         let store = has_value.then(|| store_text(cx.world, host));
 
-        // A lane without a log has room for the value. Otherwise the value goes into this line,
-        // unless the caption is about terms and the server is too small to show its own.
+        // Outside a ring, the value can take the place of a hidden log. Otherwise it goes into this
+        // line, unless the caption is about terms and the server is too small to show its own.
         let is_about_term =
             cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;
         let (value, fact) = if !has_log && cx.layout.ring.is_none() {

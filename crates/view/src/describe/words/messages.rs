@@ -282,7 +282,7 @@ impl<'a> Exchange<'a> {
                 let reason = refusal.reason_text(self.world.details());
                 refuse(kind, t!("says-no-because", reason)).with_short_text(refusal.short_text())
             }
-            // The narrator has missed the decision, or the attacker has tampered with the reply.
+            // The reason is unknown, or the attacker has tampered with the reply.
             _ => refuse(kind, t!("says-no")),
         }
     }
@@ -416,8 +416,8 @@ impl<'a> Exchange<'a> {
         }
     }
 
-    /// Returns the index that `other` acknowledges, if it is ahead of this message on the same
-    /// link.
+    /// Returns the index that `other` acknowledges, if it was sent before this message on the same
+    /// link and in the same term, and is due to arrive.
     fn acknowledged_earlier(&self, other: &InFlightMessage) -> Option<Index> {
         let id = self.message.id;
         if (other.id.from, other.id.to, other.id.term) == (id.from, id.to, id.term)

@@ -176,7 +176,8 @@ impl Refusal {
         step.label(LabelKind::VoteRefused, &text)
     }
 
-    /// Calls the message outdated and not its sender, which may have reached the new term by now.
+    /// Returns the label for a request from an earlier term. The text calls the message outdated
+    /// rather than its sender, which may have reached the new term by now.
     fn old_term_label(self, step: &Step<'_>) -> Label {
         let mut text = t!("reason-outdated.label", peer = self.peer);
         if let EventKind::Delivered { packet, .. } = &step.world.event().kind

@@ -83,7 +83,6 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
             return false;
         }
 
-        // A recorded action goes first only if it is strictly earlier than the next event.
         let next = world.next_time();
         let is_due = |time| next.is_none_or(|next| time < next);
         if let Some(recorded) = actions.next_if(|recorded| is_due(recorded.time)) {

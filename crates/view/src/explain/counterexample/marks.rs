@@ -96,7 +96,6 @@ fn cause_arrows(
                 arrows.push(arrow);
             }
         } else if is_faulty && let Some(arrow) = faulty_delivery_arrow(key_event, shown) {
-            // This arrow replaces those drawn earlier between the same servers.
             arrows.retain(|other| (other.from, other.to) != (arrow.from, arrow.to));
             arrows.push(arrow);
         }

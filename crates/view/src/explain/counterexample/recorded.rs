@@ -176,7 +176,7 @@ fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[V
 }
 
 /// Describes the last step as the missed deadline. The step's own event is irrelevant: it is merely
-/// the first event after that deadline.
+/// the event at which the failure was decided.
 fn mark_liveness_failure(step: &mut CounterexampleStep) {
     t!("recording-no-recovery").clone_into(&mut step.sentence);
     step.objection = Some(t!("counterexample-is-violated", property = liveness::NAME) + ".");

@@ -36,7 +36,7 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
 }
 
 /// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index
-/// `moment` onward.
+/// `moment` onward. The user's actions are not replayed.
 fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
     let scenario = run.scenario();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));

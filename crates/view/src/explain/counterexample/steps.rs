@@ -29,7 +29,7 @@ pub(super) struct KeyEvent {
     servers: Vec<(Term, Role)>,
     /// The repairs that the event's faults still need. Each moves to `repairs` once it is made.
     pending_repairs: Vec<Repair>,
-    /// The repairs that later events made, except for those that are steps of their own.
+    /// The repairs that later events made, to be mentioned in this step.
     pub repairs: Vec<LaterRepair>,
 }
 

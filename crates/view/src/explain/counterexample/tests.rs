@@ -24,7 +24,7 @@ fn every_rule_example_has_a_counterexample() {
         assert_eq!(counterexample.further_assumptions().next(), None, "{name}");
 
         let count = counterexample.steps.len();
-        // The failure gets an extra step if its event is also the decisive one.
+        // The failure may get an extra step if its event is also the decisive one.
         let max_steps = MAX_STEPS_WITH_CULPRIT + 1;
         assert!((2..=max_steps).contains(&count), "{name}: {count} steps");
         assert!(

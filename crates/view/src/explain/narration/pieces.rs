@@ -94,7 +94,7 @@ pub(super) fn split_caption(world: &ScenarioWorld, marked: &str) -> (String, Vec
     (emphasis::slice(marked, 0..headline.len()), details)
 }
 
-/// Returns the icons for the terms that the scenario uses for the first time, sorted by their
+/// Returns the icons for the words that the scenario uses for the first time, sorted by their
 /// offset in `rest_of_caption`. `marked` is the whole caption, with the markers of bold terms.
 fn icon_offsets(
     world: &ScenarioWorld,

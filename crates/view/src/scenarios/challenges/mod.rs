@@ -109,8 +109,8 @@ impl Outcome {
     }
 }
 
-/// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if it is not
-/// one.
+/// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if the
+/// scenario is not a challenge.
 pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
     let progress = run.world().challenge_progress()?;
     let outcome = Outcome::of(run.world())?;

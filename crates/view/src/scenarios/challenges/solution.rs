@@ -30,8 +30,8 @@ fn start(run: &Run) -> Result<Run, String> {
     Ok(run)
 }
 
-/// Checks that the script, which sets up the challenge, has finished. The error names the first
-/// step that has not run. `run` must have been simulated up to the challenge's start.
+/// Checks that the script, which sets up the challenge, has finished. The error names a step that
+/// is still pending. `run` must have been simulated up to the challenge's start.
 pub(super) fn check_prepared(run: &Run) -> Result<(), String> {
     match run.latest().upcoming_steps().first() {
         Some(next) => Err(t!(

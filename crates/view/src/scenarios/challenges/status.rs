@@ -21,8 +21,8 @@ pub(super) fn introduction(scenario: &Scenario) -> String {
     [&scenario.description, " ", instructions].concat()
 }
 
-/// Describes the last event that was a move or changed a role, a log or a commit index. Returns
-/// `None` before the first move. Logs that the picture hides are left out.
+/// Describes the latest notable event, such as a move, an election or a commit. Returns `None`
+/// before the first move. Changes to logs count only if the cluster view shows the logs.
 pub(super) fn latest_change(run: &Run) -> Option<String> {
     let roles = EventFlags::ELECTION | EventFlags::LEADER | EventFlags::STEP_DOWN;
     let logs = EventFlags::COMMIT | EventFlags::REMOVED;

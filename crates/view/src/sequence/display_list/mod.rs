@@ -66,7 +66,7 @@ pub enum Layer {
     Activity,
     /// Lines that cross other shapes, such as the start of a partition.
     Dividers,
-    /// Pins and dots that mark single events, and the outline of a highlighted operation.
+    /// Markers of single events, such as pins, and the outline of a highlighted operation.
     Markers,
     /// Highlighted events, and violations.
     Emphasis,

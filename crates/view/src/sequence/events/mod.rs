@@ -31,7 +31,7 @@ const DOT_RADIUS: f64 = 3.0;
 /// Radius of the ring around a hovered event, in pixels.
 const HOVER_RADIUS: f64 = 10.0;
 const ROUTINE_OPACITY_PERCENT: u8 = 35;
-/// The fraction of its link at which a message that will be lost stops while it is in flight.
+/// The fraction of its link at which a message in flight stops if the network will lose it.
 const MAX_LOST_PROGRESS: f64 = 0.5;
 
 const HOVER_RING: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent).width_px(2.0);
@@ -130,7 +130,7 @@ fn draw_events<'a>(
 }
 
 /// Returns the color of a message or label. It is the term's color, except for refusals and for
-/// clients, which have no term.
+/// term 0, which client requests and responses also carry.
 fn paint_of(tone: Tone, term: Term) -> Paint {
     if tone == Tone::Refusal || term == Term(0) {
         Paint::Ink
@@ -140,7 +140,7 @@ fn paint_of(tone: Tone, term: Term) -> Paint {
 }
 
 /// Returns whether the message that ends in this event is selected, or travels on the selected
-/// link.
+/// link. Messages that one event sent to the same receiver are not told apart.
 fn is_selected(plot: &Plot<'_>, summary: &EventSummary, selection: Selection) -> bool {
     match selection {
         Selection::Link(a, b) => {
@@ -236,7 +236,7 @@ fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary)
     list.vertical_line(style, plot.x_at(summary.time), AXIS_HEIGHT..plot.height);
 }
 
-/// Returns an arrow for the distance that a message has traveled by `now`, unless it is folded.
+/// Returns an arrow for the distance that a message has traveled by `now`, if it is to be drawn.
 fn in_flight_arrow<'a>(
     plot: &Plot<'_>,
     replay: &'a Replay,

@@ -1,6 +1,6 @@
 //! The messages on screen, the time that they claim (rules 1 and 4), and which have words (rule 9).
 //!
-//! A message with *words* is drawn with a text, such as "vote?". Any other is drawn as a *dot*.
+//! A visible message is drawn either with *words*, such as "vote?", or as a *dot*.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
@@ -85,7 +85,7 @@ impl Flights {
         lost.chain(self.flying.iter().map(move |flight| flight.shown(now)))
     }
 
-    /// Returns whether no message is in flight.
+    /// Returns whether no visible message is moving.
     pub(super) fn is_quiet(&self, now: Instant) -> bool {
         self.moving(now).next().is_none()
     }
@@ -178,7 +178,7 @@ impl Flights {
         let event = world.event();
         if let Some((action, author)) = performed_action(event) {
             self.single_out(action, author, now);
-            // Requests and forgeries only send messages, and may come by the thousand.
+            // Requests and forgeries target no message in flight, and may come by the thousand.
             if !action.is_request() && !matches!(action, Action::Attack(Attack::Forge { .. })) {
                 self.refresh(world, now);
             }
@@ -276,7 +276,7 @@ impl Flights {
     }
 
     /// Returns the screen time at which the message that `event` delivers has been read, or
-    /// negative infinity if it delivers none of these.
+    /// negative infinity if it delivers no message that is on screen.
     pub(super) fn read_ms(&self, event: &Event) -> f64 {
         let flight = self.flying.iter().find(|flight| flight.ends_in(event));
         match (flight, &event.kind) {

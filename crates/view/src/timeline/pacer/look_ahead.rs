@@ -35,7 +35,7 @@ struct Forecast {
 enum Target<'a> {
     /// A change of the [`Narration`].
     Caption,
-    /// The same, or a scripted action that is news after these earlier ones.
+    /// A change of the narration, or a scripted action that is news after these earlier ones.
     CaptionOrAction(&'a ScriptedActions),
 }
 

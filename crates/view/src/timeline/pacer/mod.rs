@@ -20,7 +20,8 @@
 //! 4. **Routine** messages, such as heartbeats and generated load, take 0.3 s per *L*. An empty
 //!    network takes 0.6 s per *H*. What the scenario hides claims nothing.
 //! 5. **A wait** for the next stop, for an election timer that no leader is resetting, or for the
-//!    timeout of a stuck request takes at most 1.5 s. This overrides rule 4, but not rules 1 to 3.
+//!    timeout of a stuck request takes at most 1.5 s. A stop gets up to 0.9 s more if a timer used
+//!    some of that. This overrides rule 4, but not rules 1 to 3.
 //! 6. **Repetition** becomes routine. Things of one kind that start within *L* are a *wave*, and
 //!    only three waves are news. A contested election is one wave. Further elections are gray, and
 //!    counted.

@@ -126,7 +126,7 @@ impl ScriptedActions {
         match performed_action(event) {
             Some((_, Author::User)) => {}
             Some((action, _)) => self.0.push(action.clone()),
-            // A fresh start without an action is a caption.
+            // A fresh start without an action is a `Narrated` event, normally a caption.
             None => self.0.clear(),
         }
         if self.0.len() > REMEMBERED_ACTIONS {

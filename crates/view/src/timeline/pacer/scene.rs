@@ -282,7 +282,7 @@ impl Scene {
         labels_ms.max(self.flights.read_ms(next.event()))
     }
 
-    /// Estimates [`Scene::hold_ms`] for an unknown event at `event_us`. After a wrong guess, a
+    /// Estimates [`Scene::hold_ms`] for an unknown event at `event_us`. If that is too soon, a
     /// label disappears early. It is never left to become false.
     pub(super) fn guess_hold_ms(&self, world: &ScenarioWorld, event_us: f64) -> f64 {
         let next_step = world.upcoming_steps().first().and_then(|step| step.at);

@@ -12,7 +12,7 @@ const OVERTIME_MS: f64 = 900.0;
 /// A wait with less screen time left than this no longer makes a timer its goal.
 const MIN_TIMER_WAIT_MS: f64 = 1.0;
 
-/// The screen time that has been spent on waiting since the last news.
+/// The goal of the current wait, and the screen time spent on it. News starts a new wait.
 ///
 /// The goal of a wait can move, as when a late heartbeat resets a timer. The new goal then gets
 /// only the time that is left, so that false alarms cannot add up.
@@ -32,7 +32,7 @@ pub(super) struct Wait {
 /// The end of a wait, with its virtual time.
 #[derive(Clone, Copy, Debug)]
 enum Goal {
-    /// A caption, a scripted action that is news, or the end of playback.
+    /// A change of the narration, a scripted action that is news, or the end of playback.
     Stop(f64),
     /// An election timeout, or the retry of a stuck request.
     Timer(f64),
@@ -40,7 +40,7 @@ enum Goal {
 
 impl Wait {
     /// Makes the next timer or stop the goal, and returns the slowest speed that reaches it in
-    /// time. Returns `None` if there is nothing to wait for.
+    /// time. Returns `None` if neither becomes the goal.
     ///
     /// `stop_us` and `timer_us` are infinite if there is no stop or timer.
     pub(super) fn choose_goal(

@@ -17,7 +17,7 @@ const BAND_HEIGHT: f64 = 20.0;
 const CORNER_RADIUS: f64 = 6.0;
 /// Distance from the top of a band to the baseline of its label.
 const BAND_BASELINE: f64 = 14.5;
-/// Offset of a term's label from the left edge of its band.
+/// Offset of a term's label from the start of its band's first unhatched part.
 const TERM_INDENT: f64 = 8.0;
 /// Space that a term band, and an outage, needs beside its label.
 const TERM_PADDING: f64 = 14.0;
