@@ -89,7 +89,7 @@ func bootstrapRecord(setup *raftworks.Setup) record {
 
 // write blocks the calling goroutine until the record is durable.
 func (s *store) write(r record) error {
-	// The scheduling point is in the library, one frame above the method that it has called.
+	// The scheduling point is the call of the method that called write.
 	sim.Point(1)
 
 	s.update(r)

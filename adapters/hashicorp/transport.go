@@ -64,7 +64,7 @@ func (t *transport) start(to raft.ServerID, r request, response any) func() erro
 }
 
 func (t *transport) call(to raft.ServerID, r request, response any) error {
-	// The scheduling point is in the library, one frame above the method that it has called.
+	// The scheduling point is the library's call of the transport's method.
 	sim.Point(1)
 	return t.start(to, r, response)()
 }

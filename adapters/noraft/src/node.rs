@@ -211,7 +211,7 @@ impl NoRaft {
             }
         }
 
-        // Setting `new_voters` makes the configuration joint. A change of learners needs none.
+        // Setting `new_voters` starts joint consensus, which only a change of voters needs.
         if voters != config.voters {
             config.non_voters.retain(|id| !voters.contains(id));
             config.new_voters = voters;

@@ -1,6 +1,6 @@
 //! The calls that differ between releases of noraft, as 0.7.1 needs them.
 //!
-//! The counterpart for 0.4.0 and 0.5.0 is `adapters/old/noraft-0.4.0/src/release.rs`. The two
+//! The counterpart for 0.4.0 is `adapters/old/noraft-0.4.0/src/release.rs`. The two
 //! adapters share `node`, `report` and `storage`, so both files must define the same items.
 
 use noraft::{Log, Message, Node, NodeId, Term};

@@ -48,7 +48,7 @@ pub(crate) async fn recover(raft: Raft, host: Host) {
     }
 }
 
-/// Takes up to two calls: one adds nodes and replaces the voters, and one removes learners.
+/// Calls openraft up to twice: to add nodes and replace the voters, and then to remove learners.
 pub(crate) async fn change_membership(raft: Raft, change: Change) {
     let current = raft.metrics().borrow_watched().membership_config.clone();
     // In a joint configuration, the last set has the incoming voters.
@@ -110,8 +110,8 @@ fn apply_change(change: Change, voters: &mut BTreeSet<u64>, nodes: &mut BTreeSet
     }
 }
 
-/// Finishes an interrupted change by proposing an empty one. openraft leaves a joint configuration
-/// only within `change_membership`, and the original call fails if the leader changes.
+/// Finishes an interrupted change by proposing an empty one. openraft does not leave a joint
+/// configuration by itself, and the original `change_membership` call fails if the leader changes.
 pub(crate) async fn leave_joint_configuration(raft: Raft) {
     let no_change = ChangeMembers::AddVoterIds(BTreeSet::new());
     drop(raft.change_membership(no_change, false).await);

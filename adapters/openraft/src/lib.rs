@@ -180,7 +180,7 @@ fn config(setup: &Setup) -> Config {
         // The simulator decides when to take a snapshot.
         snapshot_policy: SnapshotPolicy::Never,
         // These two vary between runs, so that a search covers several settings: compaction keeps
-        // 0, 1 or 2 entries, and the flag is on in half of the runs.
+        // 0, 1 or 2 of the entries that the snapshot covers, and the flag is on in half the runs.
         max_in_snapshot_log_to_keep: setup.cluster_seed % 3,
         broadcast_submitted_on_append: Some(setup.cluster_seed % 2 == 1),
         ..Config::default()

@@ -37,7 +37,7 @@ pub(crate) struct Store {
     /// `votedFor`. openraft overwrites its own copy once it learns of the term's leader.
     pub(crate) voted_for: Option<u64>,
     pub(crate) log: BTreeMap<u64, Entry>,
-    /// The last entry that compaction has removed from `log`.
+    /// The ID up to which openraft has purged `log`.
     purged: Option<LogId>,
     pub(crate) committed: Option<LogId>,
     pub(crate) snapshot: Option<Snapshot>,

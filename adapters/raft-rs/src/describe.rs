@@ -64,7 +64,7 @@ pub(crate) fn encode(number: u64) -> Vec<u8> {
     number.to_le_bytes().to_vec()
 }
 
-/// Decodes a number from [`encode`]. Returns `None` for other data, such as that of a no-op entry.
+/// Decodes a number from [`encode`]. Returns `None` for the empty data of a no-op entry.
 pub(crate) fn decode(bytes: &[u8]) -> Option<u64> {
     bytes.try_into().ok().map(u64::from_le_bytes)
 }

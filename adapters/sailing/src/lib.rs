@@ -174,7 +174,7 @@ impl Sailing {
         while raft.handle_storage(now, log, stable).is_more_pending() {}
         raft.flush_appends(now, log, stable);
 
-        // After a fatal error, the library only goes silent. The panic makes the run fail.
+        // After a fatal error, the library stops working but does not panic, so fail the run here.
         assert!(!raft.is_poisoned(), "poisoned: {:?}", raft.poison_reason());
     }
 

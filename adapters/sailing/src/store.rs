@@ -26,7 +26,7 @@ pub enum Record {
     Compact(Index),
     /// The replacement of the whole log by a snapshot with this last index and term.
     Restore(Index, Term),
-    /// The term and vote.
+    /// The hard state, which includes the term and vote.
     Hard(OpId, HardState<u64>),
     /// A snapshot that was taken or received.
     Snapshot(OpId, SnapshotMeta<u64>, Bytes),
@@ -58,7 +58,7 @@ pub fn recover(records: &[Record]) -> (Log, Stable) {
     (log, stable)
 }
 
-/// Takes the records that both stores have queued for the disk, in the order in which to write them.
+/// Takes the records that both stores have queued for the disk, in the order to write them.
 pub fn take_writes(log: &mut Log, stable: &mut Stable) -> Vec<Record> {
     stable
         .writes
@@ -185,12 +185,12 @@ impl LogStore for Log {
     }
 }
 
-/// The store for the term, the vote and the snapshot.
+/// The store for the hard state and the snapshot.
 #[derive(Default)]
 pub struct Stable {
-    /// The durable term and vote.
+    /// The durable hard state.
     pub hard: Option<HardState<u64>>,
-    /// The term and vote that were last submitted.
+    /// The hard state that was last submitted.
     pub latest: Option<HardState<u64>>,
     /// The snapshot that was last submitted.
     pub snapshot: Option<(SnapshotMeta<u64>, Bytes)>,

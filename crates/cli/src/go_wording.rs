@@ -56,7 +56,7 @@ impl Wording for LabWording {
         "Your measured timeouts are scaled to that range."
     }
 
-    /// Returns the rules that the Build tab teaches for `property`, and those that only the lab needs.
+    /// Returns the Build tab's rules for `property`, and further ones for the lab.
     fn related_rules(&self, property: Property) -> Vec<&'static str> {
         let mut rules = raftworks_stages::explain::related_rules(property);
         if let Property::VoteDurable | Property::TermMonotonicity = property {
@@ -80,7 +80,7 @@ fn untested_part(part: char) -> String {
     format!("Part {part} was not tested. Once it is finished, add `--part {option}`.")
 }
 
-/// Explains a check that is off because `requirement` was not read from the lab.
+/// Explains a check that is off because `requirement` is not available from the lab.
 fn unread(requirement: Requirement) -> &'static str {
     match requirement {
         Requirement::Log => {

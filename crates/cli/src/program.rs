@@ -108,7 +108,8 @@ impl ProgramArguments {
         Ok(Some(harness))
     }
 
-    /// A lab implements the paper, so every rule that it breaks is a bug.
+    /// Returns whether to stop at a broken rule. A lab implements the paper, so every rule that it
+    /// breaks is a bug.
     fn fails_fast(&self) -> bool {
         self.fail_fast || self.is_lab
     }

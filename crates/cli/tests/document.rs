@@ -33,7 +33,7 @@ const SLOW_DOCUMENTS: &[&str] = &[
     "docs/reproduce-an-outage.md",
 ];
 
-/// The documents with pictures that the CLI draws. A comment above each picture has its command.
+/// The documents in which a comment above a picture has the command that draws it.
 const ILLUSTRATED_DOCUMENTS: &[&str] = &[
     "docs/chapters/committing-entries.md",
     "docs/chapters/consensus.md",

@@ -99,8 +99,8 @@ func (t *trial) findElectionRPCs() {
 	t.findPreVote(first, winning)
 }
 
-// findRequestVote takes the last request before a server first leads for RequestVote, unless that RPC
-// is known already.
+// findRequestVote tries to identify RequestVote from the last request that the first leader sent
+// before it won, unless that RPC is known already.
 func (t *trial) findRequestVote(winning *call) {
 	if t.lab.chosen(requestVote.name) != "" {
 		return
@@ -120,7 +120,8 @@ func (t *trial) findRequestVote(winning *call) {
 	}
 }
 
-// findPreVote takes the first request of the trial for a pre-vote if it left its sender's term unchanged.
+// findPreVote tries to tell pre-votes from votes, if the first request of the trial left its
+// sender's term unchanged.
 func (t *trial) findPreVote(first, winning *call) {
 	early := t.lab.rpcs[first.method]
 	vote := t.lab.rpcs[winning.method]

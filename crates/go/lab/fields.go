@@ -361,9 +361,9 @@ func (l *layout) describe(lab *lab) string {
 
 type fieldNotes struct {
 	problems map[string]string
-	// found has an item such as "log=entries" for each field that is read.
+	// found has items such as "log=entries".
 	found []string
-	// missing has a line about each field that is not.
+	// missing has the lines that say what cannot be read.
 	missing string
 }
 

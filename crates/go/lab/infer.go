@@ -414,8 +414,8 @@ func (t *trial) originGuesses() []originGuess {
 	return append(guesses, originGuess{origin: fromPersistedSnapshot})
 }
 
-// fitLog returns the first layout of a slice that agrees with all samples and loses no applied entry.
-// Failing that, it returns the first that agrees, or nil.
+// fitLog returns a layout of a slice that agrees with all samples, or nil. It prefers one that
+// loses no applied entry.
 func (t *trial) fitLog(slice int, guesses []originGuess) (fallback *logLayout, fallbackView logView) {
 	for _, guess := range guesses {
 		for _, l := range t.possibleLayouts(slice, guess) {

@@ -106,7 +106,7 @@ func (l *lab) recognize(method string, args, reply any) *rpc {
 	}
 
 	kind := l.kindOf(method, r.arguments)
-	// Whatever its names are, a request that carries one of our snapshots is InstallSnapshot.
+	// An InstallSnapshot with unfamiliar names is recognized by the snapshot that it carries.
 	if kind == nil && l.chosen(installSnapshot.name) == "" && bytes.Contains(encode(args), []byte(snapshotMagic)) {
 		kind = installSnapshot
 	}

@@ -61,7 +61,7 @@ type server struct {
 	// history has the latest messages on applyCh.
 	history []applyMessage
 
-	// claims has what Start and applyCh have said about the log since the last report.
+	// claims has what Start and applyCh have said about the log, until it is checked or recorded.
 	claims []claim
 	state  state
 	// isObserving is set while a call of GetState is blocked.

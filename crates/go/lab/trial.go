@@ -12,7 +12,7 @@ import (
 
 const (
 	latencyUs = 1_000
-	// minTimeoutUs is the shortest wait that counts as an election timeout, and not as a campaign at startup.
+	// A first campaign within minTimeoutUs suggests that the server did not wait for a timeout.
 	minTimeoutUs = 20 * latencyUs
 	// maxTimeoutUs is the longest election timeout that is measured.
 	maxTimeoutUs = 10_000_000

@@ -42,7 +42,8 @@ func (it *Iter) rwNext() bool {
 	return true
 }
 
-// rwStartsOnAddresses returns whether the iterator is at the start of a large map whose keys are addresses.
+// rwStartsOnAddresses returns whether the keys must be sorted now. That is needed at the start of a
+// loop over a large map whose keys are pointers or channels.
 func (it *Iter) rwStartsOnAddresses() bool {
 	if RwKeyOrder == nil || rwIsCollecting || it.key != nil || it.m == nil || it.m.dirLen == 0 {
 		return false

@@ -463,7 +463,7 @@ func RwDropsOutput(name string, bytes int) bool {
 		return false
 	}
 
-	// The budget turns negative with this write, so the warning is printed only once.
+	// The budget turns negative with this write, so the warning is printed once per step.
 	if 0 <= RwOutputBudget && RwOutputBudget < int64(bytes) {
 		print("raftworks: the server prints too much at once, so the rest of this step's output is dropped\n")
 	}

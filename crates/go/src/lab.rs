@@ -175,7 +175,7 @@ fn divert_calls(labrpc: &Path) -> Result<(PathBuf, String), String> {
 fn without_annotations(tester: &Path) -> Result<Overlay, String> {
     let mut files = Overlay::new();
     for (path, text) in go_files(tester)? {
-        // A bare `return` fits only a function without results.
+        // Skip functions with results, in which a bare `return` may not compile.
         let is_annotation = |line: &&str| {
             line.starts_with("func Annotate") && line.ends_with(") {") && !line.contains(") (")
         };

@@ -26,7 +26,7 @@ enum Edit {
 const AT_CHANNEL: &str = "rwPoint(sys.GetCallerPC(), RwChannel)";
 const NOT_SYNCTEST: &str = "if bubble.rw != nil { return }";
 const OWN_QUEUE: &str = "if n := rwNodeOf(gp); n != nil { n.put(gp); return }";
-/// The second argument of `RwLock` is added to the number of locks that the goroutine holds.
+/// The second argument of `RwLock` is added to the goroutine's count of locks.
 const AT_LOCK: &str = "runtime.RwLock(sys.GetCallerPC(), 1)";
 
 /// Edits, each with the path of its file in the standard library.
@@ -210,7 +210,7 @@ const DETERMINISM: Group = &[
     )),
 ];
 
-/// Contains the failures of a node.
+/// Confines a panic or an exit to its node.
 #[rustfmt::skip]
 const FAILURES: Group = &[
     // A panic, a misused lock or an exit ends only the node.

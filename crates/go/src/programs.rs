@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::{LabDescription, io_error};
 
-/// The exit status of tests that need something that is not simulated. It must equal the one in
+/// The exit status of tests that cannot run in virtual time. It must equal the one in
 /// `sim/failure.go`.
 const UNSUPPORTED_STATUS: i32 = 3;
 

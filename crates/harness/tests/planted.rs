@@ -20,15 +20,15 @@ const BACKGROUND_APPLY: Capabilities = Capabilities {
 enum Bug {
     /// The queue to the state machine drops the entries that do not fit.
     QueueOverflows,
-    /// A request that many others have overtaken resets the term on the disk. The next input
-    /// repairs it.
+    /// A very late message resets the term on the disk, until another input repairs it.
     ResetsTerm,
 }
 
 /// The room in the queue with [`Bug::QueueOverflows`], in entries.
 const QUEUE_CAPACITY: usize = 8;
 
-/// The number of later messages that must overtake one to trigger [`Bug::ResetsTerm`].
+/// The gap to the highest sequence number received at which a message triggers
+/// [`Bug::ResetsTerm`].
 const VERY_LATE_BY: u64 = 30;
 
 /// The example library, with a queue between it and its state machine.

@@ -10,8 +10,8 @@
 //! ```
 //!
 //! `effects` lists the calls to `send`, `setTimer`, `save`, `apply`, `answer` and `log`. `state`
-//! also contains `log` if that has changed, and may contain `matchIndex` and `nextIndex`. If the
-//! handler did not return, `failure` replaces `result` and `state`; see
+//! also contains `log` if that has changed, and may contain `votes`, `matchIndex` and `nextIndex`.
+//! If the handler did not return, `failure` replaces `result` and `state`; see
 //! [`Crash`](crate::api::Crash).
 
 use std::cell::{Cell, RefCell};

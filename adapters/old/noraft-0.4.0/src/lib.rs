@@ -1,4 +1,4 @@
-//! Runs noraft 0.4.0 and 0.5.0 in the Raftworks simulator, with the current release's adapter.
+//! Runs noraft 0.4.0 in the Raftworks simulator, with the current release's adapter.
 
 #[path = "../../../noraft/src/node.rs"]
 mod node;

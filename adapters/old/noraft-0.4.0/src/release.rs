@@ -1,4 +1,4 @@
-//! The calls that differ between releases of noraft, as 0.4.0 and 0.5.0 need them.
+//! The calls that differ between releases of noraft, as 0.4.0 needs them.
 //!
 //! The counterpart for the current release is `adapters/noraft/src/release.rs`. The two adapters
 //! share `node`, `report` and `storage`, so both files must define the same items.
@@ -6,7 +6,7 @@
 use noraft::{Log, Message, Node, NodeId, Term};
 use raftworks_harness::Setup;
 
-/// These releases keep `matchIndex` private.
+/// This release keeps `matchIndex` private.
 pub(crate) const REPORTS_PROGRESS: bool = false;
 
 pub(crate) fn restart(setup: &Setup, term: Term, voted_for: Option<NodeId>, log: Log) -> Node {

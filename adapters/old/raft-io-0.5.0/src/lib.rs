@@ -1,4 +1,4 @@
-//! Runs raft-io 0.5.0 and 0.7.0 in the Raftworks simulator, with the features of 0.5.0.
+//! Runs raft-io 0.5.0 in the Raftworks simulator.
 
 #[path = "../../../raft-io/src/server.rs"]
 mod server;

@@ -4,6 +4,7 @@
 //! A *program* is another Raft implementation, named after `--`, that replaces `raftworks-core`
 //! (the *core*).
 //!
+//! - `seeds`: ranges of seeds.
 //! - `run_seed`, `core_run` and `failure`: run one seed.
 //! - `chunks`, `result_file` and `totals`: group, store and add up the results.
 //! - `shrink` and `shrink_all`: minimize failures.

@@ -28,7 +28,7 @@ pub(super) struct ProgramSearch {
     /// The run in which the program broke the protocol, which ends the search.
     broken: Option<Trial>,
     /// The start time of an open-ended search, or `None` if `--seeds` fixes the range. An
-    /// open-ended search ends at a failure that the harness stops at, or when its time is up.
+    /// open-ended search has a time limit, and ends early at a failure that the harness stops at.
     open_ended_since: Option<Instant>,
     /// Whether each seed generates its own scenario.
     is_random: bool,

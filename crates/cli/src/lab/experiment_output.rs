@@ -30,7 +30,7 @@ pub(super) trait PrintableReport {
     /// Returns the machine-readable form, as JSON objects. The printer adds `command` to each.
     fn records(&self) -> Vec<Value>;
 
-    /// Returns the verdict, or `None` if the report checks nothing.
+    /// Returns the verdict, if there is one. A report without a verdict counts as a success.
     fn verdict(&self) -> Option<ReportVerdict> {
         None
     }

@@ -13,8 +13,8 @@ use crate::input::io_error;
 pub(super) struct EventLog<'a> {
     path: &'a Path,
     file: BufWriter<File>,
-    /// The number of captions shown as of the previous `write`. A different count means that the
-    /// latest event has shown a caption, so `write` must be called after each event.
+    /// The `caption_count` as of the previous `write`. A change shows that the latest event has
+    /// changed the caption, so `write` must be called after each event.
     captions: u32,
 }
 

@@ -39,7 +39,7 @@ pub(super) fn description(world: &ScenarioWorld, id: MessageId) -> Option<Value>
     }
 }
 
-/// Returns the number of captions shown so far.
+/// Returns the number of captions up to and including the current one, or 0 if there is none.
 pub(super) fn caption_count(world: &ScenarioWorld) -> u32 {
     world.caption().map_or(0, |caption| caption.number)
 }

@@ -4,6 +4,7 @@
 //! - `result`: the result and its verdict.
 //! - `report`, `summary` and `json`: the result as text, as one line, and as JSON.
 //! - `explain`: the report that `--explain` prints.
+//! - `crdt`: the comparison with CRDTs.
 //! - `event_log` and `events`: the file that `--events` writes, and its lines.
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
@@ -123,8 +124,8 @@ fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
     let run = with_program(&run, &harness, arguments.until)?;
     let result = play(arguments, run, link_time, Some(&harness))?;
 
-    // The scenario may end before anything shows that an acknowledged command is lost. Look for a
-    // lost command even after a broken rule, because the loss would show why that rule matters.
+    // The scenario may end before anything shows that an acknowledged command is lost. Unless the
+    // harness stops at broken rules, look even after one: the loss would show why the rule matters.
     let failure = result.program.as_ref().and_then(ProgramResult::failure);
     let has_final_failure = failure.is_some_and(|failure| harness.stops_at(&failure.kind));
     if !has_final_failure

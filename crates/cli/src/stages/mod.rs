@@ -1,7 +1,6 @@
 //! `raftworks test`: runs the tests of the stages on a learner's Raft, as the Build tab does.
 //!
-//! Anything that the learner's code can cause, including a syntax error or a crash, is a failed
-//! test with a report.
+//! A syntax error or a crash in the learner's code is a failed test with a report.
 //!
 //! - `code`: runs a JavaScript file or a program.
 //! - `child`: tests a JavaScript file in a process that may crash.

@@ -44,7 +44,7 @@ impl Lab {
         Lab::new(2024, "mutex", flaw)
     }
 
-    /// Replaces every occurrence of `old` in the Raft and in the lab's API around it.
+    /// Replaces every occurrence of `old` in `replica.go` and in the lab's API around it.
     #[track_caller]
     fn with(self, old: &str, new: &str) -> Lab {
         self.replace_in(&["replica.go", "raft.go"], old, new);

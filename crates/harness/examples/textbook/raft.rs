@@ -218,7 +218,7 @@ impl Raft {
             voted_for: None,
         });
 
-        // A leader's timer is set for a heartbeat. On other servers, the election timer keeps running.
+        // A leader's timer is set for a heartbeat. Another server's election timer keeps running.
         self.ready.resets_timer |= self.role == Role::Leader;
         self.role = Role::Follower;
         self.peers.clear();
@@ -247,8 +247,8 @@ impl Raft {
         self.count_vote(self.config.id);
     }
 
-    /// Votes for `candidate` if its log is up to date (§5.4.1) and no other candidate has this term's
-    /// vote. Returns whether the vote was granted.
+    /// Votes for `candidate` if its log is up to date (§5.4.1) and no other candidate has this
+    /// term's vote. Returns whether the vote was granted.
     fn vote(&mut self, candidate: u64, last_index: u64, last_term: u64) -> bool {
         let is_up_to_date = if self.config.ignores_last_term {
             last_index >= self.last_index()

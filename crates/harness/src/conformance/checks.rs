@@ -11,7 +11,7 @@ use crate::trial::Trial;
 /// A scenario that tests one feature.
 pub(super) struct Check {
     pub(super) name: &'static str,
-    /// Returns whether the declared capabilities include the feature.
+    /// Returns whether the declared capabilities suffice for the check.
     pub(super) applies: fn(&Capabilities) -> bool,
     /// Returns the text of the scenario.
     pub(super) scenario: fn(&Capabilities) -> String,

@@ -50,7 +50,7 @@ impl Finding {
 }
 
 impl Harness {
-    /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
+    /// Runs simple scenarios that suit the declared capabilities, to find mistakes in the adapter.
     /// Run this before [`fuzz`](Harness::fuzz), whose findings mean little otherwise.
     pub fn conformance(&self) -> Report {
         self.clone().stopping_at_rules().test(run)

@@ -69,8 +69,8 @@ pub(super) fn default_output_dir() -> PathBuf {
 }
 
 fn output_dir_of(program: &Path) -> PathBuf {
-    // Either file marks a target directory. `CACHEDIR.TAG` alone is not enough, because Cargo
-    // writes it only into a directory that it has created itself.
+    // Either file marks a target directory. `CACHEDIR.TAG` can be missing, because Cargo writes it
+    // only into a directory that it has created itself.
     let target = [".rustc_info.json", "CACHEDIR.TAG"]
         .into_iter()
         .find_map(|file| {

@@ -118,7 +118,7 @@ impl Harness {
         self.save_and_report(shrunk_failure, shown, &unshrunk_files, report);
     }
 
-    /// Makes `failure` that of `report`. Once its files are written, deletes the `superseded` ones.
+    /// Stores `failure` in `report`. Once its files are written, deletes the `superseded` ones.
     fn save_and_report(
         &self,
         mut failure: Failure,
@@ -154,8 +154,8 @@ impl Harness {
     /// Returns whether a duplicated or reordered message has led to the failure of `trial`, and its
     /// scenario does not fail with `kind` over ordered connections.
     fn needs_disorder(&self, trial: &Trial, kind: &FailureKind) -> bool {
-        // A race between threads disappears with any change of timing, so passing would prove
-        // nothing.
+        // Ordered connections also change the timing, which can hide a race between threads. With
+        // `stalls`, passing would therefore prove nothing.
         if !trial.follows_disorder || self.implementation.capabilities().stalls {
             return false;
         }

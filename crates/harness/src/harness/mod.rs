@@ -54,7 +54,7 @@ const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 #[must_use]
 pub struct Harness {
     pub(crate) implementation: External,
-    /// The known failures, which do not fail a test.
+    /// The selection of the failures to report.
     pub(crate) filter: Filter,
     pub(crate) pool: Pool,
     /// If neither this nor `time_limit` is set, a search uses the defaults for both.
@@ -77,8 +77,8 @@ impl Harness {
     pub const DEFAULT_SEEDS: Range<u64> = 0..20_000;
     /// The time limit of such a search.
     pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
-    /// The number of seeds that such a search runs even after its time limit, so that a slow
-    /// machine does not miss an early failure.
+    /// The number of seeds that such a search must reach before its time limit applies, so that a
+    /// slow machine does not miss an early failure.
     pub const MIN_DEFAULT_SEEDS: u64 = 200;
 
     /// Creates a harness for the adapter `N`.
@@ -115,7 +115,7 @@ impl Harness {
     /// Sets the real time after which a search ends. Shrinking has [its
     /// own](Harness::shrink_time_limit).
     ///
-    /// A search that this limit ends before 200 seeds is inconclusive.
+    /// A search that this limit ends before 200 seeds cannot pass.
     pub fn time_limit(mut self, limit: Duration) -> Harness {
         self.time_limit = Some(limit);
         self
@@ -163,8 +163,8 @@ impl Harness {
     }
 
     /// Sets whether a broken [rule](crate::PropertyClass::Rule) ends the test at once, which suits
-    /// an implementation that follows the paper. By default, the test continues to search for a
-    /// violated guarantee. It fails either way.
+    /// an implementation that follows the paper. By default, a test other than `conformance`
+    /// continues to search for a violated guarantee. It fails either way.
     pub fn fail_fast(mut self, fails_fast: bool) -> Harness {
         self.on_broken_rule = if fails_fast {
             OnBrokenRule::Fail
@@ -237,8 +237,8 @@ impl Harness {
         self.test(|harness, report| harness.search(report, SearchGoal::FindFailure))
     }
 
-    /// Runs all seeds, and [counts](Report::failure_counts) their failures by kind without
-    /// shrinking any. A hang ends the search early.
+    /// Searches past failing seeds, and [counts](Report::failure_counts) their failures by kind
+    /// without shrinking any. A hang still ends the search.
     pub fn count_failures(&self) -> Report {
         self.test(|harness, report| harness.search(report, SearchGoal::CountFailures))
     }

@@ -14,8 +14,8 @@ use crate::report::Failure;
 const MAX_STEM_BYTES: usize = 120;
 
 impl Harness {
-    /// Writes the scenario and the recording of `failure`, and stores their paths in it. Their
-    /// names end with `suffix`.
+    /// Writes the scenario and the recording of `failure`, and stores their paths in it. In their
+    /// names, `suffix` follows the seed.
     pub(super) fn save(
         &self,
         failure: &mut Failure,

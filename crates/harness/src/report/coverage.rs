@@ -1,5 +1,4 @@
-//! Says what a report covers: the checks that ran, and for each other check the reason and the
-//! remedy.
+//! Says what a report covers: the checks that ran, and why the others did not.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
@@ -70,7 +69,7 @@ impl Report {
             .collect()
     }
 
-    /// Returns the name of each property that was not checked, and the reason with its remedy.
+    /// Returns the name of each property that was not checked, and the reason with any remedy.
     pub fn unchecked(&self) -> Vec<(&'static str, String)> {
         self.unchecked_among(all_checks())
     }
@@ -107,8 +106,8 @@ impl Report {
         self.tally.never_checked.names(self.seeds())
     }
 
-    /// Returns the guarantees that apply, and that the runs of this report have not checked. Other
-    /// parts of the same search may still close these gaps.
+    /// Returns the guarantees that a search must check, and that the runs of this report have not.
+    /// Other parts of the same search may still close these gaps.
     pub(super) fn guarantee_gaps(&self) -> Vec<Gap> {
         let mut guarantees = vec![Check::Liveness];
         if !self.capabilities.elections_only {

@@ -1,4 +1,4 @@
-//! What a report keeps about failures and warnings: one failure in full, and counts by kind.
+//! The failures and warnings of a report: one failure in full, and counts by kind.
 
 use std::path::PathBuf;
 

@@ -68,7 +68,8 @@ pub struct Report {
     pub(crate) on_broken_rule: OnBrokenRule,
     /// The rules that were broken, apart from known failures.
     broken_rules: BTreeSet<Property>,
-    /// The violated properties. This includes `broken_rules`, and those that a scenario expects.
+    /// Violated properties, including `broken_rules` and those that a scenario expects. The counts
+    /// of failures may name others.
     violated: BTreeSet<Property>,
     checked_liveness: bool,
     coverage: Coverage,
@@ -95,7 +96,7 @@ pub struct Report {
     pub(crate) run_command: Option<String>,
     /// The one failure that is shown in full.
     pub(crate) failure: Option<Failure>,
-    /// The reason why the test could not run.
+    /// The error that kept the test from running or finishing.
     pub(crate) error: Option<String>,
 }
 
@@ -140,9 +141,9 @@ impl Report {
     /// Returns the verdict on the test.
     ///
     /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise,
-    /// it is inconclusive if more than a tenth of its runs are, if a conformance check is, or if it
-    /// is a search in which a known failure ended every run. So is a search that was stopped before
-    /// 200 seeds, or that [never checked a guarantee](Report::unchecked_guarantees).
+    /// it is inconclusive if more than a tenth of its runs are, or if a conformance check is. So is
+    /// a search that covered too little, for example because it was interrupted, or
+    /// [never checked a guarantee](Report::unchecked_guarantees).
     pub fn verdict(&self) -> Verdict {
         if self.error.is_some() {
             return Verdict::Failed;
@@ -219,7 +220,7 @@ impl Report {
         self.warnings.values()
     }
 
-    /// Returns the reason why the test could not run, such as an unreadable scenario file.
+    /// Returns why the test could not run or finish, such as an unreadable scenario file.
     pub fn error(&self) -> Option<&str> {
         self.error.as_deref()
     }

@@ -34,7 +34,7 @@ pub enum Unchecked {
 
 /// The advice that a report gives. See [`Harness::wording`](crate::Harness::wording).
 pub trait Wording: fmt::Debug + Sync {
-    /// Returns the reason with its remedy.
+    /// Returns the reason with its remedy, if it has one.
     fn unchecked(&self, reason: Unchecked) -> String;
 
     /// Returns whether the reader has any way to get `property` checked. The text omits it

@@ -3,8 +3,8 @@
 //! Each run has a tally of its own, and tallies merge in any order. A search therefore has the same
 //! verdict whether it ran in one piece, was resumed, or was split across machines.
 //!
-//! *Harm* is the violation of a [guarantee](crate::PropertyClass::Guarantee), as opposed to a broken
-//! [rule](crate::PropertyClass::Rule).
+//! *Harm* is a violated [guarantee](crate::PropertyClass::Guarantee) or a cluster that does not
+//! recover, as opposed to a broken [rule](crate::PropertyClass::Rule).
 
 mod gaps;
 mod text;
@@ -27,7 +27,7 @@ pub struct Tally {
     /// The number of runs that failed.
     pub failing: u64,
     /// The failing runs by the key of their failure, sorted by seed, with the
-    /// [harmless](FailingRuns::harmless) ones last. The last line names the first.
+    /// [harmless](FailingRuns::harmless) ones last. The summary names the first entry.
     pub failing_by_key: Vec<FailingRuns>,
     /// The number of runs that were inconclusive.
     pub inconclusive: u64,
@@ -53,8 +53,8 @@ pub struct Tally {
     pub checks_off: Gaps,
     /// Limits of the test that the last line of a pass must mention.
     pub caveats: BTreeSet<String>,
-    /// Whether no run showed the library's own replies, through
-    /// [`acknowledge`](crate::Io::acknowledge).
+    /// Whether the library could have reported its own replies through
+    /// [`acknowledge`](crate::Io::acknowledge), but did so in no run.
     pub unseen_replies: bool,
 }
 

@@ -52,9 +52,9 @@ pub struct SeedResult {
     pub(crate) changed_voters: bool,
     /// Whether a node reported a success through [`Io::acknowledge`](crate::Io::acknowledge).
     pub(crate) acknowledged_command: bool,
-    /// Whether the loss of an acknowledged command is excused, because a disk lost durable data.
+    /// Whether a node acknowledged a command, but a disk fault would excuse its loss.
     pub(crate) waived_acknowledged_commands: bool,
-    /// Whether the run ended at a failure that was set aside, or at a panic that was ignored.
+    /// Whether the run was cut short after a failure that was ignored or set aside.
     pub(crate) ended_at_known_failure: bool,
     pub(crate) expectations: ExpectationCounts,
 }

@@ -1,7 +1,7 @@
 //! The API that the learner programs against, as the simulator sees it.
 //!
 //! Each call of a handler becomes a [`Call`]: its trigger, the server's state before and after, and
-//! its effects. The checks and the explanations read only these records.
+//! its effects. The checks and the explanations build on these records.
 //!
 //! - `decode`: validates a program's reply.
 //! - `adapter`: presents the handlers to the simulator as an external implementation.

@@ -35,7 +35,7 @@ pub enum Unmet {
         index: u64,
     },
     /// The `commitIndex` of `server`, which may be `leader`, is below the `index` of the entry
-    /// that all servers have replicated.
+    /// that the connected majority has replicated.
     Commit {
         leader: ServerId,
         server: ServerId,
@@ -258,8 +258,8 @@ impl GoalChecker {
         Ok(())
     }
 
-    /// Checks that all servers have the awaited entry and, if the goal includes commits, have
-    /// applied it.
+    /// Checks that the connected majority has the awaited entry and, if the goal includes commits,
+    /// has applied it.
     fn check_command(&self, world: &ScenarioWorld, leader_host: &Host) -> Result<(), Unmet> {
         let leader = leader_host.id();
         let Some(entry @ EntryId { index, .. }) = self.awaited_entry(leader_host) else {
@@ -294,7 +294,7 @@ impl GoalChecker {
         Err(Unmet::Apply { server, index })
     }
 
-    /// Returns the entry of `leader` that must reach all servers, if it has one yet.
+    /// Returns the entry of `leader` that must reach the connected majority, if it has one yet.
     fn awaited_entry(&self, leader: &Host) -> Option<EntryId> {
         let node = leader.node();
         let appended = &self.requests.appended;

@@ -4,8 +4,9 @@
 //! understands the messages, so it also knows their terms and how long a lease may last.
 //!
 //! With a lease, the majority may date from up to one election timeout earlier (dissertation
-//! §6.4.1). That holds only if followers refuse to vote for so long, so each vote that comes sooner
-//! shortens the lease for the rest of the run. We call this refusal the follower's *promise*.
+//! §6.4.1). That holds only if followers refuse to vote for so long, so an earlier vote for another
+//! server shortens the lease for the rest of the run. We call this refusal the follower's
+//! *promise*.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -54,8 +55,7 @@ struct PendingRead {
     arrival: Stamp,
     /// The server's term at the arrival.
     term: u64,
-    /// The server itself, and those that it has heard from after the arrival or, by a lease,
-    /// shortly before it.
+    /// The servers that count toward the majority for this read, including the server itself.
     confirmed_by: BTreeSet<ServerId>,
     /// Whether the server heard from a majority after the arrival, and before its term changed.
     is_confirmed_in_term: bool,

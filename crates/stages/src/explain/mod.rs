@@ -2,8 +2,8 @@
 //!
 //! An [`Explanation`] starts from the call that failed, and looks back for the calls that caused
 //! it. For example, a second vote is only the symptom if `onAppendEntries` cleared `votedFor`
-//! earlier. Every sentence is derived from the recorded calls. If they do not prove a cause, the
-//! explanation reports what was observed.
+//! earlier. The text is derived from the recorded run. If that points to no cause, the explanation
+//! reports what was observed.
 //!
 //! - `errors`, `flood`, `mistakes`, `violations`, `stuck`: one diagnosis for each kind of problem.
 //! - `history`, `record`, `faults`: queries on the calls and faults of a run.
@@ -60,7 +60,7 @@ pub struct Explanation {
     pub details: Text,
     /// The message of an exception, verbatim.
     pub quote: Option<String>,
-    /// The violated property, if there is one. `details` names it.
+    /// The violated property, if there is one.
     pub property: Option<Property>,
     /// The events that led to the failure, in order. There is at least one, and the last is the
     /// failing step. If the cluster is stuck, that is the call which is most likely at fault.

@@ -88,7 +88,7 @@ impl Record {
         }
     }
 
-    /// Returns whether the call handles a reply whose `voteGranted` or `success` is `true`.
+    /// Returns whether the call handles a positive reply to an RPC of Figure 2.
     pub(super) fn receives_agreement(&self) -> bool {
         matches!(&self.trigger, Trigger::Reply { reply, .. } if reply.is_positive)
     }

@@ -71,8 +71,8 @@ pub struct Batch {
     replies: Vec<(u64, String)>,
     /// The digests of the states whose next event has been simulated.
     ready: Vec<u64>,
-    /// The number of events that the page may play: [`ALL_EVENTS`] if the run has no more, and 0
-    /// if there is an `error`.
+    /// The number of events that the worker has simulated, or [`ALL_EVENTS`] if the run has no
+    /// more, or 0 if there is an `error`.
     reached: u64,
     error: Option<StreamError>,
 }

@@ -167,7 +167,7 @@ impl Stream {
         }
     }
 
-    /// Returns whether the event that follows the first `position` events of `run` has arrived.
+    /// Returns whether the latest batch is for `run`, and has reached beyond `position`.
     pub fn has_event(&self, run: &Run, position: u64) -> bool {
         self.has_reached(run.seed(), run.actions(), position + 1)
     }

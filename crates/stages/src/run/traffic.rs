@@ -31,7 +31,7 @@ impl Runner<'_> {
         None
     }
 
-    /// Returns whether the network duplicates messages, and most requests serve to catch up.
+    /// Returns whether the network duplicates messages, and most AppendEntries serve to catch up.
     ///
     /// A leader that answers each reply with the next step doubles its traffic with each duplicate
     /// until the follower has caught up. That is harmless on a real network, which rarely

@@ -1,4 +1,4 @@
-//! What a session tells its owner, while it runs and when it is over.
+//! The progress of a running session, and the report of a finished one.
 
 use std::collections::BTreeMap;
 
@@ -36,8 +36,8 @@ pub enum Report {
     Inconclusive(Totals),
     /// A trial failed.
     Failed(Counterexample),
-    /// A trial failed, but not when a fresh program repeated it. The servers share state, or the
-    /// code is not deterministic.
+    /// A fresh program disagreed with an earlier one on whether a trial fails. The servers share
+    /// state, or the code is not deterministic.
     NotRepeatable(Trial),
     /// The engine or process failed.
     Error(ProgramError),
@@ -80,7 +80,7 @@ pub struct ScenarioResult {
     pub verdict: Option<Verdict>,
 }
 
-/// A shrunk failure. Pass it to [`Replay::new`](crate::Replay::new).
+/// A recorded failure. Pass it to [`Replay::new`](crate::Replay::new).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Counterexample {
     /// The failing trial.

@@ -19,7 +19,7 @@ const MAX_DUPLICATE_PPM: u32 = 300_000;
 const MIN_SERVERS: u64 = 3;
 const MAX_SERVERS: u64 = 5;
 
-/// Returns whether the tests of `stage` may include `faults`.
+/// Returns whether a random or shrunk trial of `stage` may use `faults`.
 pub(super) fn is_fair(stage: Stage, faults: &Scenario) -> bool {
     has_fair_cluster(&faults.cluster)
         && faults.links.iter().all(only_adds_stragglers)

@@ -1,8 +1,8 @@
 //! The runs that a stage's tests consist of.
 //!
-//! Every run has faults first and a *recovery phase* last, which starts at `settle all`. Steps at
-//! that same time may leave a minority disconnected. The connected majority must then reach the
-//! stage's goal in time.
+//! A run has faults first and a *recovery phase* last, which starts at `settle all`. Steps at that
+//! same time may leave a minority disconnected. The connected majority must then reach the plan's
+//! goal in time. A shrunk scenario may lack this phase.
 //!
 //! - `scenarios`: the hand-written scenarios.
 //! - `random`: generates the scenario of a seed.

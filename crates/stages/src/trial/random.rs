@@ -1,7 +1,7 @@
 //! Generates the scenario of a seed, using only the faults that a stage has introduced.
 //!
 //! Each seed enables a random subset of those faults (swarm testing). The general fuzzer's runs are
-//! about twelve times as long, which an interpreter could not test within seconds.
+//! much longer, so an interpreter could not test them within seconds.
 //!
 //! All choices come from one sequence of random numbers. Adding, removing or reordering a draw
 //! therefore changes the scenarios of existing seeds, even if its result is unused.

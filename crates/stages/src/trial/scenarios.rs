@@ -4,8 +4,8 @@
 //! Each scenario declares its *premise*: the elections without which it tests nothing. No single
 //! schedule brings them about in every design. Some refuse to vote for a timeout after they start
 //! or hear from a leader, while others would use such a wait to campaign or step down. A run that
-//! misses its premise is therefore repeated with a [patient](Plan::patient) plan, and is
-//! inconclusive only if that misses it too.
+//! misses its premise without failing is therefore repeated with a [patient](Plan::patient) plan.
+//! If that misses it too, a pass counts as inconclusive.
 
 use raftworks_scenario::{Scenario, Schedule};
 use raftworks_sim::{Role, Time};

@@ -17,10 +17,10 @@ use super::servers::recent_messages;
 use super::{Life, outputs};
 use crate::process::message_name;
 
-/// The number of inputs or outputs of one event that are listed.
+/// The maximum number of inputs or outputs of one event that are listed.
 const MAX_LISTED: usize = 3;
 
-/// The number of pauses of threads that are listed.
+/// The maximum number of pauses of threads that are listed.
 const MAX_STALLS: usize = 5;
 /// The number of listed pauses that are reserved for servers that are not suspects.
 const OTHER_STALLS: usize = 1;

@@ -17,8 +17,8 @@ pub struct Invalid {
     pub source: Source,
     /// The name of the variable, argument or field, such as `log[2].term`.
     pub path: String,
-    /// The value as JSON, or `None` for `undefined`, `null` and `NaN`, which JSON cannot tell
-    /// apart.
+    /// The value as JSON, or `None` if it is missing or `null`. Values such as `undefined` and
+    /// `NaN` arrive that way too.
     pub found: Option<String>,
     /// The values that are accepted.
     pub expected: Expected,

@@ -2,9 +2,9 @@
 //! Figure 2 of the paper.
 //!
 //! Safety rules belong in `raftworks_check`, which checks these servers like any external node. A
-//! rule here must need what only this API reveals: the request behind a reply, the entries in a
-//! request, or the arguments of `save` and `apply`. Where one resembles a safety rule, its comment
-//! gives the difference.
+//! rule belongs here if it relies on this API, for example on the request behind a reply, the
+//! entries in a request, or the arguments of `save` and `apply`. Where one resembles a safety rule,
+//! its comment gives the difference.
 //!
 //! No check may reject a safe design that is in common use.
 //!
@@ -102,12 +102,12 @@ struct Volatile {
     /// Whether the election timer fired or was stopped while the server led, and was not set since.
     lost_election_timer: bool,
     has_heartbeat_timer: bool,
-    /// The commands that the server has accepted from clients.
+    /// The commands that the server has accepted from clients and not applied yet.
     commands: BTreeSet<u64>,
     /// The accepted reads, each with the index that it must observe.
     reads: BTreeMap<u64, u64>,
     /// The time at which a leader first learned of each acknowledgment, by term, follower and
-    /// index.
+    /// index. Empty unless the run checks resends.
     acknowledgments: BTreeMap<(u64, ServerId, u64), Time>,
 }
 

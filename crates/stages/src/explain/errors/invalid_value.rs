@@ -16,7 +16,7 @@ pub(super) fn describe(call: &Record, invalid: &Invalid) -> Story {
     }
 
     match (invalid.expected, invalid.found.as_deref()) {
-        // `found` is JSON, so a string ends with a quotation mark.
+        // `found` is JSON, hence the closing quotation mark.
         (Expected::RpcName, Some(name)) if name.ends_with("Reply\"") => story
             .because(cause!("cause-reply-sent"))
             .with_rule(t!("rule-replies")),

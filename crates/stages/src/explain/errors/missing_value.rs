@@ -201,8 +201,8 @@ fn pending_reply<'r>(calls: &[&'r Record]) -> Option<(&'r Record, ServerId)> {
     pending.pop_first().map(|(peer, call)| (call, peer))
 }
 
-/// Looks for a follower that has acknowledged an entry twice, and has not been sent a request
-/// since. `calls` are those of the leader's term.
+/// Looks for two acknowledgments of one entry by the same follower, the second of which may have
+/// moved `nextIndex` too far. `calls` are those of the leader's term.
 fn overlapping_acks<'r>(calls: &[&'r Record]) -> Option<(Cause, [&'r Record; 2])> {
     let latest = match calls.last() {
         Some(call) if call.append_reply().is_some() => call,

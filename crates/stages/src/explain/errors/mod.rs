@@ -18,7 +18,7 @@ use crate::t;
 /// The length of the longest exception type or reply field name that an explanation repeats.
 const MAX_NAME_BYTES: usize = 40;
 
-/// The message for a write to an object that the JavaScript runtime has frozen.
+/// The message for adding a property to an object that the JavaScript runtime has frozen.
 const FROZEN_MESSAGE: &str = "object is not extensible";
 /// Parts of the messages with which JavaScript, Python and Go report the use of a missing value.
 const MISSING_VALUE_SYMPTOMS: &[&str] = &["undefined", "null", "None", "nil ", "out of range"];

@@ -362,7 +362,7 @@ pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
     Some(story.after_entry(history, index, call.after.log.get(index)))
 }
 
-/// Explains a leader that refuses reads, or does not answer one that a majority has confirmed.
+/// Explains a leader that refuses reads, or does not answer one that it has accepted.
 pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let history = recovery.history;
     let election = history.of(leader).rfind(|call| call.is_elected())?;

@@ -215,7 +215,7 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
     Some(story.after(history.sender(call)))
 }
 
-/// Returns whether `call` refuses a vote that it should grant (§5.2, §5.4.1).
+/// Detects the refusal of an up-to-date candidate by a server whose vote is free (§5.2, §5.4.1).
 fn refuses_without_reason(history: &History<'_>, call: &Record) -> bool {
     let Some((_, request)) = call.vote_request() else {
         return false;
