@@ -48,8 +48,8 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs the positive control: the checker must find a violation if disks acknowledge writes too
-/// early. Returns whether it does.
+/// Runs the positive control: the checker must find a violation of Election Safety if disks
+/// acknowledge writes too early. Returns whether it does.
 fn run_control() -> bool {
     let control = Case {
         name: "control: disks that acknowledge writes before persisting them",

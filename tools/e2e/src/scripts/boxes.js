@@ -1,6 +1,5 @@
 // Returns the positions of the caption, the cluster view, the servers, the playback controls and
-// the timeline. Used to detect layout shifts: these may move only when the membership or the view
-// changes.
+// the timeline. Used to detect layout shifts.
 const round = (...numbers) => numbers.map(Math.round).join(" ");
 const boxes = {};
 const record = (name, selector, format) => {

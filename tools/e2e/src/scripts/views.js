@@ -1,4 +1,4 @@
-// Helpers for the scripts of the views in ui_states.rs, which pass the learner's files as `code`.
+// Helpers for the scripts of the views in ui_states.rs, which passes the learner's files as `code`.
 
 const until = async (test) => {
   const deadline = performance.now() + 60000;

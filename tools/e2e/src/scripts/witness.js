@@ -1,4 +1,4 @@
-// Records errors in `window.witness`. The test server puts this script first in every page.
+// Records errors in `window.witness`. The test server inserts this script after `<head>`.
 window.witness = [];
 const note = (...words) => window.witness.push(words.map(String).join(" "));
 

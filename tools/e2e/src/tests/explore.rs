@@ -82,8 +82,8 @@ struct Job {
     /// An action that is performed before the job starts.
     given: Option<&'static str>,
     steps: &'static [Step],
-    /// JavaScript condition on the run's `state` and its initial `leader` and `follower`. Declarations
-    /// may precede it, the last of which must end in a semicolon and a space.
+    /// JavaScript condition on the run's `state` and its initial `leader` and `follower`.
+    /// Declarations may precede it, the last of which must end in a semicolon and a space.
     result: &'static str,
 }
 

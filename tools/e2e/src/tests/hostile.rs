@@ -58,7 +58,7 @@ fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Val
     check_eq(what, browser.run_with(&script, arguments)?, Value::Null)
 }
 
-/// A hostile string, and a scenario that contains it wherever text is allowed.
+/// A hostile string, and a scenario that contains it in captions, labels, values and more.
 struct Case {
     text: String,
     scenario: String,

@@ -73,7 +73,7 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     }
 }
 
-/// Copies the book back after Trunk has emptied its folder, which it does on every rebuild.
+/// Copies the book back after Trunk has emptied its folder, as each successful rebuild does.
 fn restore_book(book: &Path, served_book: &Path) {
     if served_book.exists() {
         return;

@@ -352,7 +352,7 @@ fn test_claims(shard: Shard) -> TaskResult {
         ..statements
     };
 
-    // The words are checked at every event of a run, so fewer runs suffice.
+    // The words are checked event by event rather than at random moments, so fewer runs suffice.
     words.run_with(&shard.seeds(0, 2_500))?;
     statements.run_with(&shard.seeds(0, 100_000))
 }

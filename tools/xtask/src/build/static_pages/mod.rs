@@ -1,7 +1,7 @@
 //! Writes the static pages around the playground, from the templates in `static/templates/`: the
 //! contents, the questions, and a short address for each chapter, challenge and rule, such as
-//! `learn/leader-election/`. Also writes the index that `static/learn/search.js` searches, and
-//! `style.css`.
+//! `learn/leader-election/`. Also writes the index that `static/learn/search.js` searches, the
+//! article, the scenarios of the figures, and `style.css`.
 
 mod markdown;
 mod page;

@@ -18,7 +18,7 @@ pub(super) struct Page {
     /// The address, relative to the playground.
     pub(super) url: String,
     pub(super) title: String,
-    /// The topic of a question, the position of a step, or "Glossary".
+    /// The topic of a question, the position of a chapter or step, or "Glossary".
     pub(super) section: String,
     /// Plain text, with one line per paragraph. Link previews show the first.
     pub(super) text: String,
@@ -26,7 +26,7 @@ pub(super) struct Page {
     pub(super) aliases: Vec<String>,
     /// The playground's fragment to which a short address redirects.
     pub(super) fragment: String,
-    /// Only a question has one.
+    /// `None` unless the page is a question.
     pub(super) answer: Option<Answer>,
 }
 
