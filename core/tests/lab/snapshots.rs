@@ -3,7 +3,7 @@
 use crate::lab::net::{Net, NetworkMode};
 use crate::lab::{command, for_each_variant};
 
-/// How a server is taken out of service during a round.
+/// The way in which a server is taken out of service during a round.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fault {
     None,

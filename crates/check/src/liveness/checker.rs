@@ -3,7 +3,7 @@
 //!
 //! A *tenure* is a period in which the healthy servers acknowledge one leader in one term. All
 //! requirements must be met within one tenure. Early in it, the leader may still be lost to an
-//! election that was already under way. After that it is *established*, and losing it without a
+//! election that was already in progress. After that it is *established*, and losing it without a
 //! legitimate reason is a failure.
 
 use raftworks_core::{Index, Leave, ServerId, Term, Time};

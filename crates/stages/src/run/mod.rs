@@ -164,7 +164,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Inspects the cluster after an event. Returns `None` if the run goes on.
+    /// Inspects the cluster after an event. Returns `None` if the run continues.
     fn observe(&mut self) -> Result<Option<End>, ProgramError> {
         if let Some(error) = self.cluster.error() {
             return Err(error);

@@ -1,4 +1,4 @@
-//! Judges a cluster that has not recovered by the deadline: whether it has an excuse, and otherwise
+//! Checks a cluster that has not recovered by the deadline: whether it has an excuse, and otherwise
 //! which requirement it has missed.
 
 use raftworks_core::{ServerId, Time};

@@ -214,7 +214,7 @@ fn card_line(area: RoundedBox, dy: f64) -> TextBox {
 }
 
 /// Returns the CSS classes of a client's card. With a `tone` other than a refusal, the card gets
-/// the term color of the server that the client takes for the leader.
+/// the term color of the server that the client believes to be the leader.
 fn card_class(cx: &Context<'_>, id: u32, tone: Option<Tone>) -> String {
     let color = if tone.is_some()
         && let Some(client) = cx.world.clients().get(id as usize)

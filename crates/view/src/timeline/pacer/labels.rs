@@ -37,7 +37,7 @@ pub(super) struct Posted {
     /// A label of the same event, or a further refusal, which follows once this one has been read.
     sequel: Option<Box<Posted>>,
     event: u64,
-    /// When it appeared. In a sequel, the screen time is that at which its turn comes.
+    /// The time at which it appeared. In a sequel, the screen time is that at which its turn comes.
     since: Instant,
     premises: Premises,
     is_from_action: bool,
