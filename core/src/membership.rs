@@ -521,6 +521,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
         } else if !latest.is_voter(self.config.id) {
             // A removed leader steps down once the change is committed (dissertation 4.2.2).
+            // One that was elected after that has first committed an entry from its own term.
             let reason = if is_new {
                 StepDownReason::Removed { index }
             } else {

@@ -17,7 +17,8 @@ const RECENT_US: u64 = 1_000_000;
 #[derive(Clone, Debug)]
 pub(crate) struct ServerSummary {
     pub(crate) state: String,
-    /// The messages of the last [`RECENT_US`], or `None` if the server is down.
+    /// The messages of the last [`RECENT_US`] since the server's latest start, or `None` if it is
+    /// down.
     pub(crate) sent: Option<String>,
 }
 

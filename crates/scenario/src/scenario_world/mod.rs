@@ -210,7 +210,7 @@ impl ScenarioWorld {
         self.script.scheduler.upcoming(self.now())
     }
 
-    /// Returns the upcoming steps, except the scheduled turns of those that repeat.
+    /// Returns the upcoming steps, except the next turns of those that repeat.
     pub fn unreached_steps(&self) -> Vec<UpcomingStep> {
         let mut steps = self.upcoming_steps();
         steps.retain(|next| match (next.at, &next.step.when) {

@@ -30,7 +30,7 @@ use crate::settings::ClientSettings;
 /// Maximum number of requests, including reads, that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 
-/// A client that backs off after a refusal waits at most its request timeout divided by this.
+/// The ratio of a client's request timeout to its longest backoff after a refusal.
 const BACKOFF_DIVISOR: u64 = 4;
 
 /// A client operation that is queued or in flight, with its retry state.

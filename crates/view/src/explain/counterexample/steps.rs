@@ -179,7 +179,7 @@ pub(super) fn key_events(
     events
 }
 
-/// Forgets the repairs that are steps of their own, so that each is mentioned once.
+/// Forgets the repairs that are steps of their own, so that earlier steps do not announce them.
 fn drop_shown_repairs(events: &mut [KeyEvent], decisive_event: u64) {
     let mut shown: Vec<u64> = events
         .iter()
