@@ -358,6 +358,18 @@ fn restart_compacts_the_entries_that_the_snapshot_covers() {
     }
 }
 
+#[test]
+fn restart_restores_a_snapshot_only_if_the_state_machine_is_behind_it() {
+    let mut disk = saved(2, &[2; 6]);
+    disk.snapshot = Some(snapshot(2, 5, SIZE));
+    for (applied, restored) in [(4, vec![at(2, 5)]), (5, vec![]), (6, vec![])] {
+        disk.applied = Index(applied);
+        let mut host = Host::new(Config::new(ServerId(2)), 3, disk.clone(), 2);
+        host.flush();
+        assert_eq!(host.restored, restored, "applied up to {applied}");
+    }
+}
+
 /// A crash interrupted the installation of a snapshot, before the conflicting log was deleted.
 #[test]
 fn forced_reconfiguration_ignores_a_log_that_the_snapshot_supersedes() {
