@@ -241,11 +241,20 @@ fn pre_vote_for_the_current_term_is_refused_as_stale() {
 }
 
 #[test]
+fn a_forced_timeout_starts_an_election_before_the_deadline() {
+    for (pre_vote, role) in [(false, Role::Candidate), (true, Role::PreCandidate)] {
+        let mut host = host(3, |config| config.pre_vote = pre_vote);
+        assert!(host.server.time_out(Time(TIMEOUT_US / 2)));
+        assert_eq!(host.server.role(), role);
+    }
+}
+
+#[test]
 fn server_with_campaigning_disabled_votes_but_never_leads() {
     let mut host = host(3, |config| config.campaigns = false);
     assert_eq!(host.server.deadline(), None);
     host.server.campaign(Time(TIMEOUT_US));
-    host.server.time_out(Time(TIMEOUT_US));
+    assert!(!host.server.time_out(Time(TIMEOUT_US)));
     assert_eq!(host.server.role(), Role::Follower);
     assert_eq!(host.server.term(), Term(0));
 
