@@ -135,12 +135,12 @@ impl<C> Saved<C> {
         Ok((write, entry))
     }
 
-    /// Completes `members` with addresses from the latest members (the incoming ones, if joint),
-    /// and locks out every other server that a known configuration includes or has locked out.
+    /// Completes `members` with addresses from the latest configuration, and locks out every other
+    /// server that a known configuration includes or has locked out.
     fn lock_out_former_members(
         &self,
         initial_configuration: &Configuration,
-        members: Members,
+        mut members: Members,
     ) -> Result<Members, ConfigurationError> {
         let first = self
             .snapshot
@@ -149,10 +149,17 @@ impl<C> Saved<C> {
         let later = self.valid_entries().iter().filter_map(Entry::configuration);
         let known = core::iter::once(first).chain(later.map(|configuration| &**configuration));
 
-        let members = match known.clone().last().and_then(Configuration::members) {
-            Some(latest) => members.inherit_from(latest)?,
-            None => members,
-        };
+        let latest = known.clone().last().unwrap_or(first);
+        if let Some(incoming) = latest.members() {
+            members = members.inherit_from(incoming)?;
+        }
+
+        // If a joint configuration was removing a survivor, only its outgoing set has the address.
+        for (id, address) in latest.outgoing().into_iter().flat_map(Members::addresses) {
+            if members.contains(id) && members.address(id).is_none() {
+                members = members.with_address(id, Arc::clone(address));
+            }
+        }
 
         let removed = known
             .clone()

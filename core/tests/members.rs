@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change, ChangeRefusal, Config, Configuration, Members, Payload, Quorums, Role, Saved, ServerId,
-    Term,
+    Change, ChangeRefusal, Config, Configuration, Leave, Members, Payload, Quorums, Role, Saved,
+    ServerId, Term,
 };
 
 use crate::common::cluster::Cluster;
@@ -142,4 +142,23 @@ fn undone_addition_is_not_a_removal() {
     host.flush();
     assert_eq!(host.server.configuration().voters().len(), 3);
     assert!(!host.server.was_removed());
+}
+
+#[test]
+fn forced_reconfiguration_keeps_the_address_of_an_outgoing_voter() {
+    let members = |ids: &[u64]| Members::new(ids.iter().copied().map(ServerId).collect()).unwrap();
+    let outgoing = members(&[1, 2, 3])
+        .with_address(ServerId(1), "old-one".into())
+        .with_address(ServerId(2), "two".into())
+        .with_address(ServerId(3), "three".into());
+    let incoming = members(&[1, 4, 5]).with_address(ServerId(1), "one".into());
+    let joint = Configuration::joint(outgoing, incoming, Leave::Automatic);
+    let mut disk = saved(1, &[1]);
+    disk.entries[0].payload = Payload::Configuration(Arc::new(joint));
+
+    let (_, entry) = disk.force_members(&voters(3), members(&[1, 2])).unwrap();
+
+    let forced = entry.configuration().unwrap();
+    let addresses = ALL.map(|id| forced.address(ServerId(id)).map(|address| &**address));
+    assert_eq!(addresses, [Some("one"), Some("two"), None]);
 }
