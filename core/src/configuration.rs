@@ -464,9 +464,12 @@ impl Configuration {
         self.any(|members| members.locked_out.contains(&id))
     }
 
-    /// Returns the former members that are locked out.
+    /// Returns the former members that are locked out, without duplicates.
     pub fn locked_out(&self) -> impl Iterator<Item = ServerId> + '_ {
-        self.sets().flat_map(|members| &members.locked_out).copied()
+        let incoming = self.members().map_or(&[][..], Members::locked_out);
+        let outgoing = self.outgoing().map_or(&[][..], Members::locked_out);
+        let only_outgoing = outgoing.iter().filter(|id| !incoming.contains(id));
+        incoming.iter().chain(only_outgoing).copied()
     }
 
     /// Returns whether the server is a voter or a learner in either set of members.

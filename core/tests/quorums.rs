@@ -243,3 +243,15 @@ fn concurrent_changes_to_an_even_sized_cluster_can_have_disjoint_quorums() {
         }
     }
 }
+
+#[test]
+fn a_joint_configuration_lists_each_locked_out_server_once() {
+    let locking_out = |ids: [u64; 2]| {
+        let members = Members::new(vec![ServerId(1)]).unwrap();
+        members.with_locked_out(ids.map(ServerId).to_vec()).unwrap()
+    };
+    let joint = Configuration::joint(locking_out([3, 4]), locking_out([2, 3]), Leave::Automatic);
+
+    let listed: Vec<ServerId> = joint.locked_out().collect();
+    assert_eq!(listed, [2, 3, 4].map(ServerId));
+}
