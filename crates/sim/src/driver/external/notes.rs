@@ -208,21 +208,8 @@ impl Before {
 }
 
 fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut impl FnMut(Note)) {
-    if delta.snapshot != SnapshotChange::Unchanged {
-        let kept_log = delta.snapshot == SnapshotChange::KeptLog;
-        let last = node.log.base();
-        let compacted_to = last.index;
-        match trigger {
-            Trigger::Compact => note(Note::SnapshotTaken { last, compacted_to }),
-            Trigger::Message(_, MessageInfo::InstallSnapshot { .. }) => {
-                note(Note::SnapshotInstalled { last, kept_log });
-            }
-            // A library may compact its own log while it handles any message, so only a dropped log
-            // is taken as a sign of an installed snapshot.
-            Trigger::Message(..) if !kept_log => note(Note::SnapshotInstalled { last, kept_log }),
-            // Nothing shows whether the node took this snapshot or received it.
-            _ => {}
-        }
+    if let Some(snapshot) = snapshot_note(trigger, delta.snapshot, node.log.base()) {
+        note(snapshot);
     }
 
     if let Some((first, last)) = delta.removed {
@@ -232,5 +219,57 @@ fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut 
     let last = node.log.last().index;
     if let Some(first) = delta.first.filter(|&first| first <= last) {
         note(Note::EntriesAppended { first, last });
+    }
+}
+
+/// Returns the note on a new snapshot that ends at `last`, if the step shows where it came from.
+fn snapshot_note(trigger: Trigger, change: SnapshotChange, last: Position) -> Option<Note> {
+    if change == SnapshotChange::Unchanged {
+        return None;
+    }
+
+    let kept_log = change == SnapshotChange::KeptLog;
+    let compacted_to = last.index;
+    match trigger {
+        Trigger::Compact => Some(Note::SnapshotTaken { last, compacted_to }),
+        Trigger::Message(_, MessageInfo::InstallSnapshot { .. }) => {
+            Some(Note::SnapshotInstalled { last, kept_log })
+        }
+        // A node that appends entries and compacts them in one step also seems to drop its log.
+        Trigger::Message(_, MessageInfo::AppendEntries { entries: 1.., .. }) => None,
+        // A library may compact its own log while it handles any message, so only a dropped log is
+        // taken as a sign of an installed snapshot.
+        Trigger::Message(..) if !kept_log => Some(Note::SnapshotInstalled { last, kept_log }),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn compacting_new_entries_is_not_an_installed_snapshot() {
+        let last = Position {
+            index: Index(5),
+            term: Term(1),
+        };
+        let note_after = |message| {
+            let trigger = Trigger::Message(ServerId(1), message);
+            snapshot_note(trigger, SnapshotChange::DroppedLog, last)
+        };
+
+        let append = MessageInfo::AppendEntries {
+            term: 1,
+            prev_log_index: 3,
+            prev_log_term: 1,
+            entries: 2,
+            leader_commit: 5,
+        };
+        assert_eq!(note_after(append), None);
+
+        let kept_log = false;
+        let installed = Note::SnapshotInstalled { last, kept_log };
+        assert_eq!(note_after(MessageInfo::Other), Some(installed));
     }
 }
