@@ -47,7 +47,7 @@ pub struct ChallengeProgress {
     pub miss: Option<SetbackHit>,
     /// Whether the condition of each setback holds.
     pub setbacks: Vec<bool>,
-    /// Whether the scenario had steps left after the previous event. False at the first event.
+    /// Whether the scenario had steps left before the latest event.
     was_preparing: bool,
     /// The last time at which the user moved, there was a leader, or the scenario had steps left.
     undisturbed_since: Time,
@@ -69,6 +69,14 @@ pub struct SetbackHit {
 }
 
 impl ChallengeProgress {
+    /// Starts an attempt. `is_preparing` is whether the scenario has steps to run first.
+    pub(super) fn new(is_preparing: bool) -> ChallengeProgress {
+        ChallengeProgress {
+            was_preparing: is_preparing,
+            ..ChallengeProgress::default()
+        }
+    }
+
     /// Records the latest event of `world`, and checks the next goals.
     pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         let challenge = &world.scenario().challenge;
@@ -250,4 +258,25 @@ fn has_split_vote(hosts: &[Host]) -> bool {
     };
 
     running().all(|host| vote_of(host).is_some()) && !hosts.iter().any(has_quorum)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::Scenario;
+
+    #[test]
+    fn taking_over_at_the_first_event_voids_only_a_challenge_with_steps() {
+        for (steps, is_void) in [("at 1s crash 2", true), ("", false)] {
+            let text = format!("goal \"Elect S2.\" leader 2\npar 1\n{steps}");
+            let mut world = ScenarioWorld::new(Arc::new(Scenario::parse(&text).unwrap()), 1);
+            world.act(Time(0), Action::TakeOver);
+
+            let progress = world.challenge_progress().unwrap();
+            assert_eq!(progress.is_void, is_void, "{text}");
+            assert_eq!(progress.is_demonstration, !is_void, "{text}");
+        }
+    }
 }

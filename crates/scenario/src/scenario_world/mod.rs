@@ -63,8 +63,13 @@ impl ScenarioWorld {
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> ScenarioWorld {
         let mut checks = Checks::new(&scenario.cluster);
         let (script, world) = Script::start(Arc::clone(&scenario), seed, &mut checks);
+        let has_steps = !script.scheduler.is_finished();
+        let progress = scenario
+            .is_challenge()
+            .then(|| Box::new(ChallengeProgress::new(has_steps)));
+
         ScenarioWorld {
-            progress: scenario.is_challenge().then(Box::default),
+            progress,
             scenario,
             world,
             script,
