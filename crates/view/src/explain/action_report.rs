@@ -3,10 +3,11 @@
 //! replicas.
 
 use std::cell::RefCell;
+use std::sync::Arc;
 
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, Wait};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
-use raftworks_scenario::{Run, RunAction};
+use raftworks_scenario::{Run, RunAction, Scenario};
 use raftworks_sim::{Action, Event, EventKind, Fault, ServerId, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
@@ -18,8 +19,9 @@ use crate::t;
 #[derive(Default)]
 pub struct ActionReporter(RefCell<Option<LastAction>>);
 
-/// A cache entry, keyed by `seed` and `actions`.
+/// A cache entry, keyed by `scenario`, `seed` and `actions`.
 struct LastAction {
+    scenario: Arc<Scenario>,
     seed: u64,
     /// The user's actions, up to and including the one that is reported on.
     actions: Vec<RunAction>,
@@ -35,10 +37,17 @@ impl LastAction {
             (event, start)
         });
         LastAction {
+            scenario: Arc::clone(run.scenario()),
             seed: run.seed(),
             actions: actions.to_vec(),
             start,
         }
+    }
+
+    fn is_valid_for(&self, run: &Run, actions: &[RunAction]) -> bool {
+        Arc::ptr_eq(&self.scenario, run.scenario())
+            && self.seed == run.seed()
+            && self.actions == actions
     }
 }
 
@@ -121,11 +130,7 @@ fn measure(reporter: &ActionReporter, run: &Run, now: Time) -> Option<(String, I
     let prefix = run.actions().get(..=last)?;
 
     let mut cache = reporter.0.borrow_mut();
-    if let Some(cached) = cache.as_ref()
-        && (cached.seed != run.seed() || cached.actions != prefix)
-    {
-        *cache = None;
-    }
+    cache.take_if(|cached| !cached.is_valid_for(run, prefix));
     let last_action = cache.get_or_insert_with(|| LastAction::find(run, prefix));
 
     let (event, start) = last_action.start.as_ref()?;
@@ -280,6 +285,19 @@ mod tests {
 
     fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
         super::report_line(reporter, run, run.world().now())
+    }
+
+    #[test]
+    fn the_same_action_in_another_scenario_gets_its_own_report() {
+        let reporter = ActionReporter::default();
+        let report_in = |scenario: &str| {
+            let mut run = run_of(scenario, 0);
+            run.act(Time(0), parse_action("crash 5").unwrap());
+            super::action_report(&reporter, &run, Time(1_000))
+        };
+
+        assert!(report_in("servers 5\n").is_some());
+        assert!(report_in("servers 3\n").is_none(), "there is no S5");
     }
 
     #[test]
