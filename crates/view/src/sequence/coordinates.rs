@@ -82,10 +82,12 @@ impl<'a> Plot<'a> {
         self.window.x_of(time.0, self.width)
     }
 
-    /// Returns the indexes of the events inside the window, excluding its left edge.
+    /// Returns the indexes of the events inside the window. Its left edge is excluded, except at
+    /// the start of the run.
     pub fn range(&self) -> Range<u64> {
         let ViewWindow { from, span } = self.window;
-        self.number_at(from)..self.number_at(from + span)
+        let start = if from > 0.0 { self.number_at(from) } else { 0 };
+        start..self.number_at(from + span)
     }
 
     /// Returns [`range`](Self::range) extended by up to 2,000 later events, to include messages

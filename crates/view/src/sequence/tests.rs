@@ -336,3 +336,14 @@ fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
     assert!(arrow_heads(&all) >= 32 && !texts(&all).contains(&"16 heartbeats"));
     assert!(texts(&render(&plot(&run, window_from(900_000.0)))).contains(&"heartbeat"));
 }
+
+#[test]
+fn an_event_at_the_start_of_the_run_is_labeled() {
+    let labels_with = |steps: &str| {
+        let run = run_of(&format!("servers 3\n{steps}"), 100_000);
+        texts(&render(&plot(&run, window_from(0.0)))).join(", ")
+    };
+    let later = labels_with("at 1us timeout 2");
+    assert_eq!(labels_with("at 0us timeout 2"), later);
+    assert_ne!(labels_with(""), later);
+}
