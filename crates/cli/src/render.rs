@@ -94,37 +94,35 @@ pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     Ok(path)
 }
 
-/// Returns the first and last time to render. They are equal for a still image.
-///
-/// Searching for a caption advances `run`, so the caller must seek to the first time afterward.
-fn time_range(
+/// Seeks to the start of what is to be rendered, and returns its first and last time. They are
+/// equal for a still image.
+fn seek_range(
     run: &mut Run,
     arguments: &RenderArguments,
     end: Time,
     link_time: Option<Time>,
 ) -> Result<(Time, Time), String> {
-    let mut find = |option: &str, when: Option<&str>| {
-        when.map(|when| resolve_time_option(run, end, option, when))
-            .transpose()
-    };
     let from = arguments.from.as_deref();
     let to = arguments.to.as_deref();
+    let is_still = from.is_none() && to.is_none();
+    let (option, start, default) = if is_still {
+        ("at", arguments.at.as_deref(), link_time.unwrap_or(end))
+    } else {
+        ("from", from, Time(0))
+    };
 
-    if from.is_none() && to.is_none() {
-        let at = find("at", arguments.at.as_deref())?
-            .or(link_time)
-            .unwrap_or(end);
-        return Ok((at, at));
-    }
+    let first = match start {
+        Some(start) => resolve_time_option(run, end, option, start)?,
+        None => default,
+    };
+    let caption_moment = start.is_some_and(is_caption).then(|| run.moment());
 
-    let first = find("from", from)?.unwrap_or_default();
-    let mut last = find("to", to)?.unwrap_or(end);
-    // A caption given to --to is not part of the animation.
-    if to.is_some_and(|to| parse_time(to).is_none()) {
-        last = Time(last.0.saturating_sub(1));
-    }
-
-    if first >= last {
+    let last = match to {
+        Some(to) => last_time(run, end, to)?,
+        None if is_still => first,
+        None => end,
+    };
+    if !is_still && first >= last {
         let problem = match (from, to) {
             (_, None) => "--from must be before the end of the run",
             (None, _) => "--to must be after the start of the run",
@@ -132,7 +130,27 @@ fn time_range(
         };
         return Err(problem.to_owned());
     }
+
+    // Seeking to a caption's time would also run the steps that follow it in the same instant.
+    if let Some(moment) = caption_moment {
+        run.seek(moment);
+    } else {
+        run.seek_time(first);
+    }
     Ok((first, last))
+}
+
+/// Resolves the value of `--to`. A caption given there is not part of the animation.
+fn last_time(run: &mut Run, end: Time, to: &str) -> Result<Time, String> {
+    let time = resolve_time_option(run, end, "to", to)?;
+    if is_caption(to) {
+        return Ok(Time(time.0.saturating_sub(1)));
+    }
+    Ok(time)
+}
+
+fn is_caption(argument: &str) -> bool {
+    parse_time(argument).is_none()
 }
 
 impl RenderArguments {
@@ -158,8 +176,7 @@ fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
     let mut run = run.with_event_index();
 
     let end = run.scenario().until.max(link_time.unwrap_or_default());
-    let (from, until) = time_range(&mut run, arguments, end, link_time)?;
-    run.seek_time(from);
+    let (from, until) = seek_range(&mut run, arguments, end, link_time)?;
     crate::run_length::check_until(&run, until)?;
     record(run, &arguments.options(from, until)).map_err(|error| too_large(&error.to_string()))
 }
@@ -179,8 +196,7 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
     let mut run = recorded.run;
     run.seek(0);
     let end = run.frontier_time();
-    let (from, until) = time_range(&mut run, arguments, end, None)?;
-    run.seek_time(from);
+    let (from, until) = seek_range(&mut run, arguments, end, None)?;
 
     // The scenario's captions were written for another run.
     let options = RecordOptions {

@@ -211,3 +211,18 @@ fn a_still_shows_an_overwritten_entry() {
     let (_, drawing) = svg.rsplit_once("</style>").unwrap();
     assert!(drawing.contains("overwritten") && drawing.contains("was lost"));
 }
+
+#[test]
+fn a_caption_is_rendered_even_if_another_follows_at_once() {
+    let text = "servers 3\nat 10ms say \"Apples.\"\nthen say \"Pears.\"\n";
+    let path = file("two-captions.raft", text.as_bytes());
+    let shown = |options: &[&str]| {
+        let svg = stdout(&raftworks(&[&["render", &path], options].concat()));
+        ["Apples", "Pears"].map(|caption| svg.contains(caption))
+    };
+
+    assert_eq!(shown(&["--at", "Apples"]), [true, false]);
+    assert_eq!(shown(&["--at", "Pears"]), [false, true]);
+    assert_eq!(shown(&["--at", "10ms"]), [false, true]);
+    assert_eq!(shown(&["--from", "Apples", "--to", "20ms"]), [true, true]);
+}
