@@ -166,8 +166,10 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
         Ok(Some(stage)) => stage,
         Ok(None) => file.stage(),
         Err(error) => {
-            player.notify(error.notice());
-            file.stage()
+            // Opening a run clears the notice, so the user's own run has to be back first.
+            open_stage(file.stage());
+            open_run(player);
+            return player.notify(error.notice());
         }
     };
     if stage == file.stage() || !file.has_own_code() {

@@ -93,7 +93,6 @@ fn use_run_and_url(ui: &UiContext, state: &State) {
             return;
         }
 
-        // This comes first, because opening a run clears the notice that an invalid link sets.
         controller::open_run(&ui.player);
 
         if let Some(link) = &ui.state.pending_lab_query {

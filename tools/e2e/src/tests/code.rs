@@ -319,6 +319,16 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-action=back-to-my-code]")?;
     expect_first_line(browser, "// teacher")?;
 
+    // An invalid link closes the shared run, which must not take the error message with it.
+    browser.navigate(link)?;
+    expect_first_line(browser, "// student")?;
+    focus_editor(browser)?;
+    browser.press(RUN_TESTS)?;
+    expect(browser, "the shared failure", has_run)?;
+    browser.navigate(&server.url("index.html#tab=build&stage=9"))?;
+    expect(browser, "the idle cluster", &format!("!({has_run})"))?;
+    expect_on_page(browser, "This link cannot be opened")?;
+
     browser.load(link)?;
     browser.click("[data-action=replace-my-code]")?;
     browser.click("[data-action=confirm-replace]")?;
