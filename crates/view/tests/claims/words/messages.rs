@@ -207,7 +207,12 @@ fn core_says(
                 && names_entries(facts, text, &shown)
         }
         (Body::AppendEntriesAccepted { match_index, .. }, "stored") => {
-            sender.disk().last().index >= *match_index
+            // After a violation, a log can contradict the server's own snapshot. `last` then omits
+            // entries that are on the disk, because a restart would discard them.
+            let disk = sender.disk();
+            let has_violation = !facts.world.violations().is_empty();
+            disk.last().index >= *match_index
+                || (has_violation && disk.entry(*match_index).is_some())
         }
         (Body::AppendEntriesAccepted { .. }, "yes") => facts.node(message.to).pending_reads() > 0,
         (Body::InstallSnapshot { data, .. }, "have it all?") => data.is_empty(),

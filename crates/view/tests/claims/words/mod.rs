@@ -30,8 +30,8 @@ use super::{generate, runs, seeds};
 
 /// Number of events to check in each run.
 const MAX_EVENTS: u64 = 1_200;
-/// Seeds that once exposed a false label.
-const REGRESSION_SEEDS: [u64; 2] = [1_246, 1_642];
+/// Seeds that once exposed a false label or a wrong oracle.
+const REGRESSION_SEEDS: [u64; 5] = [544, 1_120, 1_246, 1_642, 2_224];
 
 /// The latest event, and what the oracles know about the time before it.
 struct Facts<'a> {
