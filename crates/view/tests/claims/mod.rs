@@ -68,6 +68,8 @@ const REGRESSION_SEEDS: &[u64] = &[
     7_300_013_434,
     // Followers append a request, which the oracle did not expect.
     7_400_000_121,
+    // The oracle went by a deposed leader's record of a readmitted server.
+    73_427,
 ];
 
 /// The results of checking some runs.

@@ -330,10 +330,12 @@ fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
             .is_some_and(|latency| latency.max_us > world.settings().disk.max_us),
         ServerFault::Regressed => world.hosts().iter().any(|leader| {
             let is_member = leader.node().configuration().contains(id);
+            // The server refuses a leader of an earlier term, whatever that one remembers of it.
+            let is_current = leader.node().term() >= node.term();
             is_member
                 && leader.node().follower(id).is_some_and(|progress| {
                     progress.mode == Mode::Regressed
-                        || progress.match_index > node.log().last().index
+                        || (is_current && progress.match_index > node.log().last().index)
                 })
         }),
         ServerFault::Slow => host.slow_us() > 0,
