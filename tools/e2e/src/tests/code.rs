@@ -320,7 +320,7 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     expect_first_line(browser, "// teacher")?;
 
     // An invalid link closes the shared run, which must not take the error message with it.
-    browser.navigate(link)?;
+    browser.load(link)?;
     expect_first_line(browser, "// student")?;
     focus_editor(browser)?;
     browser.press(RUN_TESTS)?;
