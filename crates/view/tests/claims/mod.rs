@@ -70,6 +70,8 @@ const REGRESSION_SEEDS: &[u64] = &[
     7_400_000_121,
     // The oracle went by a deposed leader's record of a readmitted server.
     73_427,
+    // The oracle compared the indexes of two logs that had diverged.
+    59_217,
 ];
 
 /// The results of checking some runs.

@@ -118,8 +118,11 @@ pub(crate) fn holds(
             *result == CommandResult::Value { value } && pending.is_none()
         }
         (RequestStage::Stale(result), Some((_, ResponseBody::Value { value, applied }))) => {
+            // No command unsets a key, so a read that finds no value has missed every write. That
+            // holds even if the logs have diverged, and their indexes cannot be compared.
+            let seen = if value.is_some() { applied } else { Index(0) };
             *result == CommandResult::Value { value }
-                && was_acknowledged_beyond(world, request.key(), applied, record.invoked.event)
+                && was_acknowledged_beyond(world, request.key(), seen, record.invoked.event)
         }
         (RequestStage::Abandoned, _) => pending.is_none() && record.returned().is_none(),
         (RequestStage::AppliedUnacknowledged, _) => {
