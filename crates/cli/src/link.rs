@@ -11,7 +11,7 @@ use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 
 use crate::input;
 use crate::output::{SUCCESS, print};
-use crate::time_argument::resolve_time_option;
+use crate::time_argument::resolve_position_option;
 
 #[derive(Args)]
 pub(crate) struct LinkArguments {
@@ -41,14 +41,14 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let mut run = Run::new(Arc::new(scenario), seed);
 
     let end = run.scenario().until;
-    let at = resolve_time_option(&mut run, end, "at", &arguments.at)?;
-    run.seek_time(at);
+    let at = resolve_position_option(&mut run, end, "at", &arguments.at)?;
+    at.seek(&mut run);
     crate::run_length::check(&run)?;
 
     let link = share_link::encode(&ShareLink::from_run(
         &run,
         ScenarioSource::from_text(text),
-        at.0,
+        at.time.0,
     ));
     // Links have limits, for example on the number of events before the playhead.
     share_link::decode(&link)

@@ -4,7 +4,7 @@
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use raftworks_scenario::{Run, parse_time};
+use raftworks_scenario::Run;
 use raftworks_sim::Time;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
@@ -15,7 +15,7 @@ use crate::input::io_error;
 use crate::output::{SUCCESS, print, print_data, status};
 use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
-use crate::time_argument::resolve_time_option;
+use crate::time_argument::{Position, resolve_position_option};
 
 /// The size of the largest animated SVG, in kilobytes.
 const MAX_ANIMATION_KB: usize = 5_000;
@@ -112,17 +112,15 @@ fn seek_range(
     };
 
     let first = match start {
-        Some(start) => resolve_time_option(run, end, option, start)?,
-        None => default,
+        Some(start) => resolve_position_option(run, end, option, start)?,
+        None => Position::at(default),
     };
-    let caption_moment = start.is_some_and(is_caption).then(|| run.moment());
-
     let last = match to {
         Some(to) => last_time(run, end, to)?,
-        None if is_still => first,
+        None if is_still => first.time,
         None => end,
     };
-    if !is_still && first >= last {
+    if !is_still && first.time >= last {
         let problem = match (from, to) {
             (_, None) => "--from must be before the end of the run",
             (None, _) => "--to must be after the start of the run",
@@ -131,26 +129,17 @@ fn seek_range(
         return Err(problem.to_owned());
     }
 
-    // Seeking to a caption's time would also run the steps that follow it in the same instant.
-    if let Some(moment) = caption_moment {
-        run.seek(moment);
-    } else {
-        run.seek_time(first);
-    }
-    Ok((first, last))
+    first.seek(run);
+    Ok((first.time, last))
 }
 
 /// Resolves the value of `--to`. A caption given there is not part of the animation.
 fn last_time(run: &mut Run, end: Time, to: &str) -> Result<Time, String> {
-    let time = resolve_time_option(run, end, "to", to)?;
-    if is_caption(to) {
-        return Ok(Time(time.0.saturating_sub(1)));
+    let position = resolve_position_option(run, end, "to", to)?;
+    if position.is_caption() {
+        return Ok(Time(position.time.0.saturating_sub(1)));
     }
-    Ok(time)
-}
-
-fn is_caption(argument: &str) -> bool {
-    parse_time(argument).is_none()
+    Ok(position.time)
 }
 
 impl RenderArguments {

@@ -1,10 +1,42 @@
-//! Converts a command-line argument to a time in a simulation run. The argument can be a time, such
-//! as `1.2s`. It can also be the first words of a caption (a line of the scenario's narration),
-//! which stand for the time when that caption appears.
+//! Converts a command-line argument to a position in a simulation run. The argument can be a time,
+//! such as `1.2s`. It can also be the first words of a caption (a line of the scenario's
+//! narration), which stand for the event at which that caption appears.
 
 use raftworks_scenario::{Run, parse_time};
 use raftworks_sim::Time;
 use raftworks_view::app::embedding::seek_caption;
+
+/// A position in a run. The default is time zero.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Position {
+    pub(crate) time: Time,
+    /// The event count, if the position is that of a caption. The time alone would also include
+    /// the events that follow the caption in the same instant, and one of them may replace it.
+    caption_moment: Option<u64>,
+}
+
+impl Position {
+    /// Returns the position after all events up to and including `time`.
+    pub(crate) fn at(time: Time) -> Position {
+        Position {
+            time,
+            caption_moment: None,
+        }
+    }
+
+    pub(crate) fn is_caption(self) -> bool {
+        self.caption_moment.is_some()
+    }
+
+    /// Moves the playhead of `run` to this position.
+    pub(crate) fn seek(self, run: &mut Run) {
+        if let Some(moment) = self.caption_moment {
+            run.seek(moment);
+        } else {
+            run.seek_time(self.time);
+        }
+    }
+}
 
 /// Parses a time that cannot be a caption.
 pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
@@ -13,30 +45,35 @@ pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
 }
 
 /// Parses `text` as a time, or else advances the run to the next caption that starts with it.
-pub(crate) fn resolve_time(run: &mut Run, text: &str) -> Result<Time, String> {
+pub(crate) fn resolve_position(run: &mut Run, text: &str) -> Result<Position, String> {
     if let Some(time) = parse_time(text) {
-        return Ok(time);
+        return Ok(Position::at(time));
     }
-    seek_caption(run, text).ok_or_else(|| {
+
+    let time = seek_caption(run, text).ok_or_else(|| {
         format!(
             "expected a time such as 1.2s or the first words of an upcoming caption, found \"{text}\""
         )
+    })?;
+    Ok(Position {
+        time,
+        caption_moment: Some(run.moment()),
     })
 }
 
-/// Like [`resolve_time`], for the option `--name`. Rejects times after `end`.
-pub(crate) fn resolve_time_option(
+/// Like [`resolve_position`], for the option `--name`. Rejects times after `end`.
+pub(crate) fn resolve_position_option(
     run: &mut Run,
     end: Time,
     name: &str,
     text: &str,
-) -> Result<Time, String> {
-    let time = resolve_time(run, text).map_err(|error| format!("--{name}: {error}"))?;
-    if time > end {
+) -> Result<Position, String> {
+    let position = resolve_position(run, text).map_err(|error| format!("--{name}: {error}"))?;
+    if position.time > end {
         let end_ms = end.0 / 1_000;
         return Err(format!(
             "--{name}: {text} is after the end of the scenario ({end_ms}ms)"
         ));
     }
-    Ok(time)
+    Ok(position)
 }

@@ -1,7 +1,9 @@
 //! Tests `raftworks link` and `--link`.
 
+use raftworks_view::app::share_link;
+
 use crate::common::{
-    assert_stderr_contains, assert_stdout_contains, raftworks, scenario, stderr, stdout,
+    assert_stderr_contains, assert_stdout_contains, file, raftworks, scenario, stderr, stdout,
 };
 
 /// Returns a link from an older version, in which the user crashed server 2 at 400 ms. The playhead
@@ -30,6 +32,24 @@ fn link_replays_the_same_run() {
     let by_file = raftworks(&["run", &file]);
     assert_eq!(stdout(&by_link), stdout(&by_file));
     assert_eq!(stderr(&by_link), "");
+}
+
+#[test]
+fn link_opens_at_its_caption_even_if_another_follows_at_once() {
+    let text = "servers 3\nat 10ms say \"Apples.\"\nthen say \"Pears.\"\n";
+    let path = file("linked-captions.raft", text.as_bytes());
+
+    for (at, expected) in [
+        ("Apples", "Apples."),
+        ("Pears", "Pears."),
+        ("10ms", "Pears."),
+    ] {
+        let url = stdout(&raftworks(&["link", &path, "--at", at]));
+        let link = share_link::decode(url.trim()).expect("a valid link");
+        let run = link.run().expect("a run");
+        let caption = run.world().caption().expect("a caption");
+        assert_eq!(&*caption.text, expected, "--at {at}");
+    }
 }
 
 #[test]

@@ -50,6 +50,15 @@ fn outline(markdown: &str) -> String {
 }
 
 #[test]
+fn a_player_starts_at_its_caption_even_if_another_follows_at_once() {
+    let text = "servers 3\nat 10ms say \"Apples.\"\nthen say \"Pears.\"\n";
+    let content = processed(&format!("```raft play start=Apples\n{text}```\n"));
+
+    assert!(content.contains(" start=\"Apples\""), "{content}");
+    assert!(content.contains("alt=\"Apples.\""), "{content}");
+}
+
+#[test]
 fn a_block_becomes_a_player_with_a_poster() {
     let content = processed(&format!(
         "```raft play start=\"It leads\" text loop end=2s\n{SCENARIO}```\n\n```raft\nservers 3\n```\n"

@@ -17,7 +17,7 @@ use raftworks_view::scenarios;
 use raftworks_view::timeline::Clip;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
-use crate::time_argument::resolve_time;
+use crate::time_argument::{Position, resolve_position};
 
 const POSTER_SIZE_PX: (f64, f64) = (800.0, 600.0);
 
@@ -67,20 +67,22 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     // Searching for a caption advances `run`, so the search for `end` continues from that of `start`.
     let mut resolve = |name| {
         value(options, name)
-            .map(|when| resolve_time(&mut run, when))
+            .map(|when| resolve_position(&mut run, when))
             .transpose()
             .map_err(|error| format!("invalid {name}: {error}"))
     };
-    let start = resolve("start")?;
-    let end = resolve("end")?;
+    let start = resolve("start")?.unwrap_or_default();
+    let end = resolve("end")?.map(|end| end.time);
 
-    crate::run_length::check_until(&run, start.max(end).unwrap_or_default())?;
+    crate::run_length::check_until(&run, start.time.max(end.unwrap_or_default()))?;
     check_player_options(options)?;
 
     let mut html = String::from("<raft-playground");
     for &(name, value) in options {
-        match (name, start, end) {
-            ("start", Some(time), _) | ("end", _, Some(time)) => {
+        match (name, end) {
+            // A time spares the player the search for a caption. It is not exact enough for
+            // `start`, because several captions can appear in one instant.
+            ("end", Some(time)) => {
                 add_attribute(&mut html, name, Some(&format!("{}us", time.0)));
             }
             _ if PREPROCESSOR_OPTIONS.contains(&name) => {}
@@ -96,13 +98,13 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         None => add_attribute(&mut html, "text", Some(text)),
     }
 
-    let poster_time = match value(options, "controls") {
-        Some("button") => outcome_time(&run, start, end)?,
-        _ => start.unwrap_or_default(),
+    let poster_position = match value(options, "controls") {
+        Some("button") => Position::at(outcome_time(&run, start.time, end)?),
+        _ => start,
     };
     let poster = poster(
         Run::new(Arc::clone(scenario), seed).with_event_index(),
-        poster_time,
+        poster_position,
         poster_subject(value(options, "views").unwrap_or_default())?,
     );
     Ok(format!("{html}>{poster}</raft-playground>"))
@@ -116,9 +118,9 @@ fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
 }
 
 /// Returns the time of a figure's last step, which a reader of the printed page cannot play up to.
-fn outcome_time(run: &Run, start: Option<Time>, end: Option<Time>) -> Result<Time, String> {
+fn outcome_time(run: &Run, start: Time, end: Option<Time>) -> Result<Time, String> {
     let clip = Clip {
-        start_us: start.unwrap_or_default().0,
+        start_us: start.0,
         end_us: end.map(|end| end.0),
         looping: false,
     };
@@ -189,10 +191,10 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
     Ok(subjects.first().copied().unwrap_or_default())
 }
 
-/// Returns a self-contained image of the run at `time`.
-fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
-    run.seek_time(time);
-    let still = record(run, &poster_options(time, subject));
+/// Returns a self-contained image of the run at `position`.
+fn poster(mut run: Run, position: Position, subject: ImageSubject) -> String {
+    position.seek(&mut run);
+    let still = record(run, &poster_options(position.time, subject));
     image(&still.expect("only an animation can be too long"))
 }
 
