@@ -234,6 +234,20 @@ fn a_read_is_stale_only_if_it_missed_a_write() {
 }
 
 #[test]
+fn a_read_of_the_newest_value_is_not_stale_after_the_logs_diverge() {
+    // The writes that only S1, S2 and S3 store reach a higher index than the later write of 9.
+    let lost_writes = "then after 100ms write x=1 to 1; ".repeat(8);
+    let steps = format!(
+        "at 500ms partition 1 2 3 | 4 5; {lost_writes}at 2s crash 1 2 3; \
+         then wipe 3; then restart 3; then heal; at 4s write x=9 to 4; at 5s read x to 4"
+    );
+    let run = cluster(&steps, 6_000);
+
+    assert_story(&run, &["Your read of x returns 9"]);
+    assert_never(&run, "stale");
+}
+
+#[test]
 fn a_leadership_transfer_deposes_no_leader_and_can_time_out() {
     let run = cluster("at 1s transfer 2", 1_500);
     assert_story(&run, &["S2 wins the election for term 2"]);

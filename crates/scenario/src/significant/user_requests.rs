@@ -4,8 +4,8 @@ use raftworks_check::history::OperationStatus;
 use raftworks_check::{History, OperationRecord};
 use raftworks_core::{Index, ServerId};
 use raftworks_sim::{
-    Action, Address, ClientId, CommandResult, Effect, EventKind, Invocation, Packet, ResponseBody,
-    World,
+    Action, Address, ClientId, CommandKind, CommandResult, Effect, EventKind, Invocation, Packet,
+    ResponseBody, World,
 };
 
 use super::SignificantEvent;
@@ -236,7 +236,7 @@ fn response_stage(
             let result = CommandResult::Value {
                 value: value.clone(),
             };
-            if misses_a_write(history, record, *applied) {
+            if misses_a_write(history, record, value.as_deref(), *applied) {
                 RequestStage::Stale(result)
             } else {
                 RequestStage::Completed(result)
@@ -249,20 +249,45 @@ fn response_stage(
     }
 }
 
-/// Returns whether `read`, which saw the log up to `applied`, missed a write that had been
-/// acknowledged before the read began.
-fn misses_a_write(history: &History, read: &OperationRecord, applied: Index) -> bool {
+/// Returns whether `read`, which found `value` in the log up to `applied`, is known to have missed
+/// a write that had been acknowledged before the read began.
+fn misses_a_write(
+    history: &History,
+    read: &OperationRecord,
+    value: Option<&str>,
+    applied: Index,
+) -> bool {
     let Invocation::Read { key, .. } = &read.invocation else {
         return false;
     };
+    let operations = || {
+        history
+            .records()
+            .filter(|record| record.invocation.key() == &**key)
+    };
 
-    history.records().any(|write| {
-        let is_missed = write
-            .effect
-            .as_ref()
-            .is_some_and(|effect| effect.outcome == CommandResult::Done && effect.index > applied);
-        let is_earlier =
-            matches!(write.status, OperationStatus::Completed { at, .. } if at < read.invoked);
-        is_missed && is_earlier && write.invocation.key() == &**key
+    // Once committed entries are lost, a newer write can have a lower index. So the index counts
+    // only for writes that had not been acknowledged when `value` was last submitted.
+    let source = value.and_then(|value| operations().filter(|write| writes(write, value)).last());
+
+    operations().any(|write| {
+        let (OperationStatus::Completed { at, .. }, Some(effect)) = (&write.status, &write.effect)
+        else {
+            return false;
+        };
+        let is_missed = effect.outcome == CommandResult::Done && effect.index > applied;
+        let is_superseded = source.is_some_and(|source| *at <= source.invoked);
+        *at < read.invoked && is_missed && !is_superseded
     })
+}
+
+/// Returns whether `operation` asks to set its key to `wanted`.
+fn writes(operation: &OperationRecord, wanted: &str) -> bool {
+    let Invocation::Command(command) = &operation.invocation else {
+        return false;
+    };
+    match command.kind() {
+        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => **value == *wanted,
+        CommandKind::Get => false,
+    }
 }
