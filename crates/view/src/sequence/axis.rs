@@ -14,6 +14,8 @@ const MIN_GRID_SPACING: f64 = 90.0;
 /// Offset of a time label from its grid line, and the y coordinate of its baseline, in pixels.
 const LABEL_INDENT: f64 = 3.0;
 const LABEL_BASELINE: f64 = 14.0;
+/// The y coordinate above which a badge would touch the time labels, in pixels.
+pub(super) const TIME_LABEL_BOTTOM: f64 = LABEL_BASELINE + 2.0;
 const KNOB_RADIUS: f64 = 4.0;
 
 const GRID: ShapeStyle = ShapeStyle::stroke(Layer::Background, Paint::Line).opacity_percent(60);

@@ -1,7 +1,7 @@
-//! Places the labels of the sequence diagram so that none overlaps another.
+//! Places the labels of the sequence diagram so that none covers another label or the time axis.
 
 use super::Plot;
-use super::axis::AXIS_HEIGHT;
+use super::axis::{AXIS_HEIGHT, TIME_LABEL_BOTTOM};
 use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use crate::describe::Tone;
 use crate::markup::svg::Point;
@@ -113,7 +113,8 @@ impl LabelPlacer {
                 height: HEIGHT,
             };
             let is_in_view = (0.0..=list.width).contains(&x) && y + HEIGHT / 2.0 <= list.height;
-            if !is_in_view || self.taken.iter().any(|other| overlap(rect, *other)) {
+            let covers_axis = rect.top < TIME_LABEL_BOTTOM;
+            if !is_in_view || covers_axis || self.taken.iter().any(|other| overlap(rect, *other)) {
                 continue;
             }
 

@@ -316,6 +316,22 @@ fn labels_never_overlap() {
 }
 
 #[test]
+fn labels_leave_the_time_axis_readable_in_a_low_diagram() {
+    let run = run_of("servers 3\nat 10ms timeout 1\n", 100_000);
+    let plot = Plot::new(&run, window_from(0.0), (330.0, 140.0)).unwrap();
+    let list = render(&plot);
+
+    let time = list.labels.iter().find(|label| label.text == "0 s");
+    let axis_baseline = time.expect("the axis starts at zero").y;
+    let badges: Vec<_> = list.labels.iter().filter(|label| label.centered).collect();
+    assert!(!badges.is_empty());
+    for label in badges {
+        let badge_top = label.y - 12.0;
+        assert!(badge_top > axis_baseline, "{label:?}");
+    }
+}
+
+#[test]
 fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
     let run = run_of(
         "servers 3\nat 10ms timeout 1\nat 1s cut 1 -> 3\n",
