@@ -96,3 +96,18 @@ fn heartbeats_run_while_a_hidden_timer_runs_down() {
     let figure = Figure::new(&run_of(text), Clip::default()).unwrap();
     assert!(figure.steps[0].idle.is_some());
 }
+
+#[test]
+fn heartbeats_run_while_a_read_is_pending() {
+    // S2 hears the leader, so its ring keeps refilling, but its request for a read index is lost.
+    let text = "servers 3\noption read-timeout 140ms\nheartbeat 5ms\nlatency 1ms\n\
+                at 10ms timeout 1\nat 500ms cut 2 -> 1\nthen read x to 2\n\
+                then after 5ms say \"The read waits.\"\nthen after 1s say \"It has failed.\"\n";
+    let mut run = run_of(text);
+    let figure = Figure::new(&run, Clip::default()).unwrap();
+
+    run.seek(figure.steps[0].hold.moment);
+    let reader = run.world().hosts()[1].node();
+    assert!(reader.deadline() < reader.timer(), "the read expires first");
+    assert!(figure.steps[0].idle.is_some());
+}

@@ -219,8 +219,8 @@ fn has_come_round(start: &ScenarioWorld, now: &ScenarioWorld) -> bool {
         .iter()
         .zip(now.hosts())
         .any(|(before, after)| {
-            let deadline = after.node().deadline();
-            after.is_up() && deadline.is_some() && deadline == before.node().deadline()
+            let timer = after.node().timer();
+            after.is_up() && timer.is_some() && timer == before.node().timer()
         });
     let would_jump = is_timing_out && start.details().contains(Details::TIMERS);
     !would_jump && start.in_flight_messages().count() <= now.in_flight_messages().count()
