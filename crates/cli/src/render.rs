@@ -6,6 +6,7 @@ use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use clap::{Args, ValueEnum};
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
+use raftworks_view::app::embedding::Position;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
@@ -15,7 +16,7 @@ use crate::input::io_error;
 use crate::output::{SUCCESS, print, print_data, status};
 use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
-use crate::time_argument::{Position, resolve_position_option};
+use crate::time_argument::resolve_position_option;
 
 /// The size of the largest animated SVG, in kilobytes.
 const MAX_ANIMATION_KB: usize = 5_000;
@@ -136,7 +137,7 @@ fn seek_range(
 /// Resolves the value of `--to`. A caption given there is not part of the animation.
 fn last_time(run: &mut Run, end: Time, to: &str) -> Result<Time, String> {
     let position = resolve_position_option(run, end, "to", to)?;
-    if position.is_caption() {
+    if position.caption_moment.is_some() {
         return Ok(Time(position.time.0.saturating_sub(1)));
     }
     Ok(position.time)

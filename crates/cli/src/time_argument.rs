@@ -4,39 +4,7 @@
 
 use raftworks_scenario::{Run, parse_time};
 use raftworks_sim::Time;
-use raftworks_view::app::embedding::seek_caption;
-
-/// A position in a run. The default is time zero.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Position {
-    pub(crate) time: Time,
-    /// The event count, if the position is that of a caption. The time alone would also include
-    /// the events that follow the caption in the same instant, and one of them may replace it.
-    caption_moment: Option<u64>,
-}
-
-impl Position {
-    /// Returns the position after all events up to and including `time`.
-    pub(crate) fn at(time: Time) -> Position {
-        Position {
-            time,
-            caption_moment: None,
-        }
-    }
-
-    pub(crate) fn is_caption(self) -> bool {
-        self.caption_moment.is_some()
-    }
-
-    /// Moves the playhead of `run` to this position.
-    pub(crate) fn seek(self, run: &mut Run) {
-        if let Some(moment) = self.caption_moment {
-            run.seek(moment);
-        } else {
-            run.seek_time(self.time);
-        }
-    }
-}
+use raftworks_view::app::embedding::Position;
 
 /// Parses a time that cannot be a caption.
 pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
@@ -46,18 +14,10 @@ pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
 
 /// Parses `text` as a time, or else advances the run to the next caption that starts with it.
 pub(crate) fn resolve_position(run: &mut Run, text: &str) -> Result<Position, String> {
-    if let Some(time) = parse_time(text) {
-        return Ok(Position::at(time));
-    }
-
-    let time = seek_caption(run, text).ok_or_else(|| {
+    Position::resolve(run, text).ok_or_else(|| {
         format!(
             "expected a time such as 1.2s or the first words of an upcoming caption, found \"{text}\""
         )
-    })?;
-    Ok(Position {
-        time,
-        caption_moment: Some(run.moment()),
     })
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_sim::Time;
-use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
+use raftworks_view::app::embedding::{EmbedView, Position, VIEWS, find};
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::share_link::decode_embed;
 use raftworks_view::cluster::Viewport;
@@ -17,7 +17,7 @@ use raftworks_view::scenarios;
 use raftworks_view::timeline::Clip;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
-use crate::time_argument::{Position, resolve_position};
+use crate::time_argument::resolve_position;
 
 const POSTER_SIZE_PX: (f64, f64) = (800.0, 600.0);
 

@@ -4,7 +4,7 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use raftworks_scenario::Run;
+use raftworks_scenario::{Run, parse_time};
 use raftworks_sim::Time;
 
 use crate::app::state::Panel;
@@ -12,7 +12,7 @@ use crate::markup::emphasis;
 
 /// Maximum number of events that [`seek_caption`] simulates.
 const MAX_SEARCHED_EVENTS: u32 = 200_000;
-/// Number of events that [`seek_caption_with_pauses`] simulates between two pauses.
+/// Number of events that [`seek_caption`] simulates between two pauses.
 const EVENTS_PER_PAUSE: u32 = 64;
 
 /// A view shown next to the caption.
@@ -89,20 +89,63 @@ pub fn find<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
         .map(|(_, value)| *value)
 }
 
-/// Advances the run to the first caption that starts with `prefix` and returns its time. The
-/// markers of bold terms are ignored.
-///
-/// Returns `None` if the scenario ends first, or the search reaches its limit of events.
-pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
-    without_pauses(seek_caption_with_pauses(run, prefix, &mut async || {}))
+/// A position in a run, given as a time or as a caption. The default is time zero.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Position {
+    /// The virtual time.
+    pub time: Time,
+    /// The event count, if the position is that of a caption. The time alone would also include
+    /// the events that follow the caption in the same instant, and one of them may replace it.
+    pub caption_moment: Option<u64>,
 }
 
-/// Like [`seek_caption`], but awaits `pause` every few events so that a browser stays responsive.
-pub(crate) async fn seek_caption_with_pauses(
-    run: &mut Run,
-    prefix: &str,
-    pause: &mut impl AsyncFnMut(),
-) -> Option<Time> {
+impl Position {
+    /// Returns the position after all events up to and including `time`.
+    pub fn at(time: Time) -> Position {
+        Position {
+            time,
+            caption_moment: None,
+        }
+    }
+
+    /// Parses `text` as a time, or else advances `run` until its caption starts with `text`. The
+    /// markers of bold terms are ignored.
+    ///
+    /// Returns `None` if the scenario ends first, or the search reaches its limit of events.
+    pub fn resolve(run: &mut Run, text: &str) -> Option<Position> {
+        without_pauses(Position::resolve_with_pauses(run, text, &mut async || {}))
+    }
+
+    /// Like [`Position::resolve`], but awaits `pause` every few events so that a browser stays
+    /// responsive.
+    pub(crate) async fn resolve_with_pauses(
+        run: &mut Run,
+        text: &str,
+        pause: &mut impl AsyncFnMut(),
+    ) -> Option<Position> {
+        if let Some(time) = parse_time(text) {
+            return Some(Position::at(time));
+        }
+
+        let time = seek_caption(run, text, pause).await?;
+        Some(Position {
+            time,
+            caption_moment: Some(run.moment()),
+        })
+    }
+
+    /// Moves the playhead of `run` to this position.
+    pub fn seek(self, run: &mut Run) {
+        if let Some(moment) = self.caption_moment {
+            run.seek(moment);
+        } else {
+            run.seek_time(self.time);
+        }
+    }
+}
+
+/// Advances `run` until its caption starts with `prefix`, and returns the time.
+async fn seek_caption(run: &mut Run, prefix: &str, pause: &mut impl AsyncFnMut()) -> Option<Time> {
     let prefix = emphasis::plain(prefix);
     for searched in 1..=MAX_SEARCHED_EVENTS {
         let world = run.world();

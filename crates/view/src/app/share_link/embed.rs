@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, Scenario, parse_time};
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::Time;
 
 use super::{
@@ -11,8 +11,7 @@ use super::{
     decode, number, pairs, shorten, source, value,
 };
 use crate::app::embedding::{
-    CONTROLS, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses,
-    without_pauses,
+    CONTROLS, EmbedControls, EmbedView, Embedding, Position, VIEWS, find, without_pauses,
 };
 use crate::i18n;
 use crate::timeline::{Clip, Speed};
@@ -57,17 +56,9 @@ impl EmbedSettings {
 }
 
 struct PlaybackRange {
-    start: Bound,
+    start: Position,
     end: Option<Time>,
     looping: bool,
-}
-
-/// The value of `start` or `end`.
-#[derive(Default)]
-struct Bound {
-    time: Time,
-    /// The event count, if the bound was given as a caption.
-    moment: Option<u64>,
 }
 
 /// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
@@ -114,7 +105,7 @@ pub async fn decode_embed_with_pauses(
         link,
         seed,
         start: range.start.time,
-        start_moment: range.start.moment,
+        start_moment: range.start.caption_moment,
         end: range.end,
         looping: range.looping,
         speed: speed(&parameters, &scenario)?,
@@ -177,21 +168,14 @@ async fn parse_or_seek_bound(
     name: &str,
     run: &mut Run,
     pause: &mut impl AsyncFnMut(),
-) -> Result<Option<Bound>, LinkError> {
+) -> Result<Option<Position>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
     };
-    if let Some(time) = parse_time(text) {
-        return Ok(Some(Bound { time, moment: None }));
-    }
-
-    let time = seek_caption_with_pauses(run, text, pause)
+    let position = Position::resolve_with_pauses(run, text, pause)
         .await
         .ok_or_else(|| bad_parameter(name, text, ExpectedValue::TimeOrCaption))?;
-    Ok(Some(Bound {
-        time,
-        moment: Some(run.moment()),
-    }))
+    Ok(Some(position))
 }
 
 /// Parses the speed, in virtual seconds per second.
