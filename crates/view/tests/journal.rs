@@ -234,6 +234,16 @@ fn a_read_is_stale_only_if_it_missed_a_write() {
 }
 
 #[test]
+fn a_failed_attempt_to_restore_the_old_value_leaves_a_read_stale() {
+    let steps = "option pre-vote on; at 500ms write x=1; at 1s isolate 5; at 1010ms write x=2; \
+                 at 1100ms cas x 7 1; at 1200ms read x stale to 5";
+    assert_story(
+        &cluster(steps, 1_300),
+        &["Your read of x returns 1, which is stale"],
+    );
+}
+
+#[test]
 fn a_read_of_the_newest_value_is_not_stale_after_the_logs_diverge() {
     // The writes that only S1, S2 and S3 store reach a higher index than the later write of 9.
     let lost_writes = "then after 100ms write x=1 to 1; ".repeat(8);

@@ -267,8 +267,11 @@ fn misses_a_write(
     };
 
     // Once committed entries are lost, a newer write can have a lower index. So the index counts
-    // only for writes that had not been acknowledged when `value` was last submitted.
-    let source = value.and_then(|value| operations().filter(|write| writes(write, value)).last());
+    // only for writes that had not been acknowledged when the write that the read saw began.
+    let source = operations()
+        .filter(|write| value.is_some_and(|value| writes(write, value)))
+        .filter(|write| may_have_succeeded_by(write, applied))
+        .last();
 
     operations().any(|write| {
         let (OperationStatus::Completed { at, .. }, Some(effect)) = (&write.status, &write.effect)
@@ -290,4 +293,15 @@ fn writes(operation: &OperationRecord, wanted: &str) -> bool {
         CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => **value == *wanted,
         CommandKind::Get => false,
     }
+}
+
+/// Returns whether `write` can have succeeded at an index up to `applied`.
+fn may_have_succeeded_by(write: &OperationRecord, applied: Index) -> bool {
+    let (outcome, index) = match (&write.status, &write.effect) {
+        (OperationStatus::Completed { outcome, index, .. }, _) => (outcome, *index),
+        (_, Some(effect)) => (&effect.outcome, effect.index),
+        // The history has the effect of only the first entry that was applied at each index.
+        (_, None) => return true,
+    };
+    *outcome == CommandResult::Done && index <= applied
 }
