@@ -349,7 +349,8 @@ pub enum ViolationDetail {
         /// Index of the entry with the differing result.
         index: Index,
     },
-    /// A client received a success response for a command that was never applied.
+    /// A client received a success response for a command that was never applied, or only at an
+    /// index where another entry had been applied first.
     AcknowledgedButNotApplied {
         /// Client that sent the command.
         client: ClientId,
