@@ -95,7 +95,7 @@ pub(super) struct LabelPlacer {
 
 impl LabelPlacer {
     /// Draws `text` at the first of `positions` that is free, and returns that position. Draws
-    /// nothing if they are all taken or out of view.
+    /// nothing if they are all taken, out of view or on the time axis.
     pub(super) fn place(
         &mut self,
         list: &mut DisplayList,
