@@ -127,7 +127,14 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
     });
 
     if embedding.controls == EmbedControls::Button {
-        let figure = player.with(|run, _| Figure::new(run, clip))?;
+        // A figure plays without the actions of a link, so its events are numbered differently.
+        let has_actions = embed.link.is_some_and(|link| !link.actions.is_empty());
+        let start_moment = if has_actions {
+            None
+        } else {
+            embed.start_moment
+        };
+        let figure = player.with(|run, _| Figure::new(run, clip, start_moment))?;
         let idles = !platform::prefers_reduced_motion();
         player.after_replay(move |player| {
             player.update(|playback| playback.open_figure(figure, idles));

@@ -84,6 +84,17 @@ fn the_poster_of_a_figure_shows_its_outcome() {
 }
 
 #[test]
+fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
+    let poster = |ending: &str| {
+        let steps = format!("at 1s say \"Wait.\"\nthen after 1ms say \"All are up.\"\n{ending}");
+        let content = processed(&format!("```raft play controls=button\n{steps}```\n"));
+        let (_, image) = content.split_once("<img").expect("a poster");
+        image.to_owned()
+    };
+    assert!(poster("then crash 1\n") == poster("then after 1ms crash 1\n"));
+}
+
+#[test]
 fn the_poster_shows_the_first_view() {
     for (view, is_cluster) in [("logs", true), ("sequence", false)] {
         let content = processed(&format!(

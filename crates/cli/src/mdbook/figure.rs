@@ -99,7 +99,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     }
 
     let poster_position = match value(options, "controls") {
-        Some("button") => Position::at(outcome_time(&run, start.time, end)?),
+        Some("button") => last_step(&run, start, end)?,
         _ => start,
     };
     let poster = poster(
@@ -117,16 +117,20 @@ fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
     };
 }
 
-/// Returns the time of a figure's last step, which a reader of the printed page cannot play up to.
-fn outcome_time(run: &Run, start: Time, end: Option<Time>) -> Result<Time, String> {
+/// Returns the position of a figure's last step, which a reader of the printed page cannot
+/// play up to.
+fn last_step(run: &Run, start: Position, end: Option<Time>) -> Result<Position, String> {
     let clip = Clip {
-        start_us: start.0,
+        start_us: start.time.0,
         end_us: end.map(|end| end.0),
         looping: false,
     };
-    let figure = Figure::new(run, clip)?;
+    let figure = Figure::new(run, clip, start.caption_moment)?;
     let last = figure.steps.last().expect("a figure has steps");
-    Ok(Time(last.hold.time_us))
+    Ok(Position {
+        time: Time(last.hold.time_us),
+        caption_moment: Some(last.hold.moment),
+    })
 }
 
 /// Returns an element that plays the recording in `file`, which mdBook copies next to the chapter.

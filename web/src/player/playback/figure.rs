@@ -144,7 +144,7 @@ mod tests {
                 let text = std::fs::read_to_string(&path).unwrap();
                 player.open_text(&text).unwrap();
                 player.update(|playback| {
-                    let figure = Figure::new(&playback.run, playback.clip()).unwrap();
+                    let figure = Figure::new(&playback.run, playback.clip(), None).unwrap();
                     playback.open_figure(figure, true);
                     check(playback, &path.to_string_lossy());
                 });
