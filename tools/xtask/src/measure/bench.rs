@@ -71,12 +71,16 @@ fn compare_libraries() -> TaskResult {
     Ok(())
 }
 
-/// Type-checks the `tools/bench/` workspace, and checks that every hand-written mutant still
-/// applies to the core.
+/// Type-checks the `tools/bench/` workspace, tests the runner of the hand-written mutants, and
+/// checks that each of them still applies to the core.
 pub(crate) fn compile() -> TaskResult {
     for suite in ["--subtle", "--unseen"] {
         mutants::handwritten(&[suite.to_owned(), "--list".to_owned()])?;
     }
+
+    let mut test = cargo(&["test", "--package", "mutants", "--quiet"]);
+    test.args(["--manifest-path", "tools/bench/Cargo.toml"]);
+    run_command(test.arg("--target-dir").arg(target("bench")))?;
 
     let mut check = cargo(&["check", "--workspace", "--quiet"]);
     check.args(["--manifest-path", "tools/bench/Cargo.toml"]);

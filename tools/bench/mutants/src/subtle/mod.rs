@@ -124,7 +124,8 @@ fn select<'a>(
 fn search_all(program: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome<Vec<&'static str>> {
     let mut missed = Vec::new();
     for &(id, mutant) in mutants {
-        let Some(found) = search(program, id)? else {
+        let detection = search(program, id).map_err(|error| format!("{}: {error}", mutant.name))?;
+        let Some(found) = detection else {
             println!("{:<35} {:>6}  NOT FOUND", mutant.name, "");
             missed.push(mutant.name);
             continue;
@@ -243,8 +244,8 @@ fn build_fuzzer(root: &Path, folder: &Path) -> Outcome<PathBuf> {
     }
 }
 
-/// Fuzzes a mutant until a seed fails or time runs out. Returns an error if that seed also fails
-/// without the mutant.
+/// Fuzzes a mutant until a seed fails, for at most [`SEED_LIMIT`] seeds. Returns an error if the
+/// fuzzer dies, or if that seed also fails without the mutant.
 fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
     let Some(detection) = Detection::parse(&fuzz(program, id, 0, SEED_LIMIT)?) else {
         return Ok(None);
@@ -272,11 +273,24 @@ fn fuzz(program: &Path, id: u32, first: u64, count: u64) -> Outcome<String> {
         .output()
         .map_err(|error| format!("sh: {error}"))?;
 
-    if output.status.success() {
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
-    } else {
-        // The fuzzer catches panics, so it has presumably hit a limit. It could not print the seed
-        // that it had reached, so `first` stands in for that.
-        Ok(format!("{first} {HANG_SECONDS} timeout"))
+    // The fuzzer catches panics and prints them as failures. If it dies, no seed is known to fail,
+    // so that is not a detection.
+    if !output.status.success() {
+        return Err(format!(
+            "the fuzzer ended without a result ({})",
+            output.status
+        ));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fuzzer_that_dies_has_detected_nothing() {
+        let error = fuzz(Path::new("false"), 1, 0, 1).unwrap_err();
+        assert!(error.contains("without a result"), "{error}");
     }
 }
