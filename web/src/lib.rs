@@ -116,7 +116,6 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
     }
     player.open_embed(&embed);
 
-    let clip = embed.clip();
     let mut embedding = embed.embedding;
     embedding.autoplay &= !platform::prefers_reduced_motion();
     let autoplay = embedding.autoplay;
@@ -127,14 +126,7 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
     });
 
     if embedding.controls == EmbedControls::Button {
-        // A figure plays without the actions of a link, so its events are numbered differently.
-        let has_actions = embed.link.is_some_and(|link| !link.actions.is_empty());
-        let start_moment = if has_actions {
-            None
-        } else {
-            embed.start_moment
-        };
-        let figure = player.with(|run, _| Figure::new(run, clip, start_moment))?;
+        let figure = player.with(|run, _| Figure::new(run, embed.clip))?;
         let idles = !platform::prefers_reduced_motion();
         player.after_replay(move |player| {
             player.update(|playback| playback.open_figure(figure, idles));

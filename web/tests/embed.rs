@@ -59,3 +59,37 @@ async fn a_low_frame_shows_every_server() {
     };
     assert!(bottom("[data-key=server-5] .body") <= bottom(".stage"));
 }
+
+/// Opens a paused embed whose last three captions share an instant.
+async fn clipped(range: &str) -> Page {
+    let text = js_sys::encode_uri_component(
+        "servers 3\nat 1ms campaign 1\nat 500ms say \"Alpha.\"\n\
+         at 600ms say \"Beta.\"\nthen say \"Gamma.\"\nthen say \"Delta.\"",
+    );
+    Page::embed(&format!("{range}&autoplay=0&text={text}")).await
+}
+
+#[wasm_bindgen_test]
+async fn a_clip_ends_at_its_caption_even_if_another_follows_at_once() {
+    for (start, end) in [("Alpha.", "Beta."), ("Beta.", "Gamma.")] {
+        let page = clipped(&format!("start={start}&end={end}")).await;
+        assert_eq!(page.state()["ended"], false);
+
+        page.api("play()").await;
+        page.advance_until(|| page.state()["ended"] == true).await;
+        assert_eq!(page.state()["caption"], end);
+
+        page.api("step(-500)").await;
+        assert_eq!(page.state()["caption"], start);
+        page.api("step(500)").await;
+        assert_eq!(page.state()["caption"], end);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_events_that_a_user_adds_do_not_shorten_a_clip() {
+    let page = clipped("start=Alpha&end=Beta").await;
+    page.act("write x=1").await;
+    page.api("step(500)").await;
+    assert_eq!(page.state()["time_us"], 600_000);
+}

@@ -6,10 +6,10 @@ use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use clap::{Args, ValueEnum};
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
-use raftworks_view::app::embedding::Position;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
+use raftworks_view::timeline::Position;
 
 use crate::diagnostic::with_help;
 use crate::input::io_error;
@@ -95,14 +95,14 @@ pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     Ok(path)
 }
 
-/// Seeks to the start of what is to be rendered, and returns its first and last time. They are
+/// Seeks to the start of what is to be rendered, and returns its first and last position. They are
 /// equal for a still image.
 fn seek_range(
     run: &mut Run,
     arguments: &RenderArguments,
     end: Time,
     link_time: Option<Time>,
-) -> Result<(Time, Time), String> {
+) -> Result<(Position, Position), String> {
     let from = arguments.from.as_deref();
     let to = arguments.to.as_deref();
     let is_still = from.is_none() && to.is_none();
@@ -116,12 +116,12 @@ fn seek_range(
         Some(start) => resolve_position_option(run, end, option, start)?,
         None => Position::at(default),
     };
-    let last = match to {
-        Some(to) => last_time(run, end, to)?,
-        None if is_still => first.time,
-        None => end,
+    let mut last = match to {
+        Some(to) => resolve_position_option(run, end, "to", to)?,
+        None if is_still => first,
+        None => Position::at(end),
     };
-    if !is_still && first.time >= last {
+    if !is_still && !first.is_before(last) {
         let problem = match (from, to) {
             (_, None) => "--from must be before the end of the run",
             (None, _) => "--to must be after the start of the run",
@@ -130,21 +130,17 @@ fn seek_range(
         return Err(problem.to_owned());
     }
 
-    first.seek(run);
-    Ok((first.time, last))
-}
-
-/// Resolves the value of `--to`. A caption given there is not part of the animation.
-fn last_time(run: &mut Run, end: Time, to: &str) -> Result<Time, String> {
-    let position = resolve_position_option(run, end, "to", to)?;
-    if position.caption_moment.is_some() {
-        return Ok(Time(position.time.0.saturating_sub(1)));
+    // The caption that `--to` names is not part of the animation.
+    if !is_still {
+        last.moment = last.moment.map(|moment| moment.saturating_sub(1));
     }
-    Ok(position.time)
+
+    first.seek(run);
+    Ok((first, last))
 }
 
 impl RenderArguments {
-    fn options(&self, from: Time, until: Time) -> RecordOptions {
+    fn options(&self, from: Position, until: Position) -> RecordOptions {
         RecordOptions {
             subject: self.view.into(),
             viewport: Viewport {
@@ -167,7 +163,7 @@ fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
 
     let end = run.scenario().until.max(link_time.unwrap_or_default());
     let (from, until) = seek_range(&mut run, arguments, end, link_time)?;
-    crate::run_length::check_until(&run, until)?;
+    crate::run_length::check_until(&run, until.time)?;
     record(run, &arguments.options(from, until)).map_err(|error| too_large(&error.to_string()))
 }
 
@@ -179,7 +175,7 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
 
     let recorded = recording_file::play(path)?;
     if arguments.at.is_none() && arguments.from.is_none() && arguments.to.is_none() {
-        let options = arguments.options(Time(0), recorded.opening_time());
+        let options = arguments.options(Position::default(), Position::at(recorded.opening_time()));
         return Ok(recorded.animation(&options));
     }
 

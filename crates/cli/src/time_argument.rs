@@ -4,7 +4,7 @@
 
 use raftworks_scenario::{Run, parse_time};
 use raftworks_sim::Time;
-use raftworks_view::app::embedding::Position;
+use raftworks_view::timeline::Position;
 
 /// Parses a time that cannot be a caption.
 pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {

@@ -66,7 +66,7 @@ fn a_block_becomes_a_player_with_a_poster() {
 
     for part in [
         "<code class=\"language-python\">title &quot;It crashes&quot;&#10;",
-        " loop end=\"2000000us\" title=\"It crashes\" text=\"title &quot;It crashes&quot;&#10;servers 3&#10;",
+        " loop end=\"2s\" title=\"It crashes\" text=\"title &quot;It crashes&quot;&#10;servers 3&#10;",
         "<img src=\"data:image/svg+xml",
         "alt=\"It leads.\"",
         "<code class=\"language-python\">servers 3&#10;</code></pre>\n",
@@ -92,6 +92,17 @@ fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
         image.to_owned()
     };
     assert!(poster("then crash 1\n") == poster("then after 1ms crash 1\n"));
+}
+
+#[test]
+fn a_figure_ends_at_its_caption_even_if_another_follows_at_once() {
+    let text = "at 5ms say \"Apples.\"\nat 10ms say \"Pears.\"\nthen say \"Plums.\"\n";
+    let content = processed(&format!(
+        "```raft play controls=button end=Pears\n{text}```\n"
+    ));
+
+    assert!(content.contains(" end=\"Pears\""), "{content}");
+    assert!(content.contains("alt=\"Pears.\""), "{content}");
 }
 
 #[test]

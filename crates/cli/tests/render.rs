@@ -111,8 +111,12 @@ fn a_link_is_rendered_at_its_time() {
 #[test]
 fn invalid_options_are_errors() {
     let file = scenario("leader-crash");
-    let cases: [(&[&str], &str); 7] = [
+    let cases: [(&[&str], &str); 8] = [
         (&["--from", "2s", "--to", "1s"], "later than --from"),
+        (
+            &["--from", "The leader has", "--to", "The leader has"],
+            "later than --from",
+        ),
         (&["--from", "6s"], "before the end of the run"),
         (&["--to", "0s"], "after the start of the run"),
         (&["--from", "2s", "--to", "9s"], "--to"),
@@ -225,4 +229,48 @@ fn a_caption_is_rendered_even_if_another_follows_at_once() {
     assert_eq!(shown(&["--at", "Pears"]), [false, true]);
     assert_eq!(shown(&["--at", "10ms"]), [false, true]);
     assert_eq!(shown(&["--from", "Apples", "--to", "20ms"]), [true, true]);
+}
+
+#[test]
+fn a_range_can_end_between_the_captions_of_one_instant() {
+    let text = "servers 3\nuntil 2s\nat 1ms campaign 1\nat 500ms say \"Alpha.\"\nat 1s crash 1\n\
+                then say \"Beta.\"\nthen say \"Gamma.\"\nthen say \"Delta.\"\n";
+    let path = file("captions-at-one-instant.raft", text.as_bytes());
+
+    for view in ["cluster", "sequence"] {
+        for (from, to, expected) in [
+            ("Alpha", "Beta", "Alpha."),
+            ("Alpha", "Gamma", "Alpha. Beta."),
+            ("Beta", "Gamma", "Beta."),
+            ("Beta", "Delta", "Beta. Gamma."),
+            ("Gamma", "1s", "Gamma. Delta."),
+        ] {
+            let output = raftworks(&["render", &path, "--view", view, "--from", from, "--to", to]);
+            assert!(output.status.success(), "{}", stderr(&output));
+
+            let svg = stdout(&output);
+            let drawn: Vec<&str> = ["Alpha.", "Beta.", "Gamma.", "Delta."]
+                .into_iter()
+                .filter(|caption| svg.contains(&format!("{caption}</text>")))
+                .collect();
+            assert_eq!(drawn.join(" "), expected, "{view} from {from} to {to}");
+            assert!(!svg.contains("NaN"), "{view} from {from} to {to}");
+        }
+    }
+}
+
+#[test]
+fn a_step_of_a_chapter_that_takes_no_time_is_rendered() {
+    let output = raftworks(&[
+        "render",
+        "consensus",
+        "--from",
+        "The servers agree",
+        "--to",
+        "One server",
+    ]);
+    assert!(output.status.success(), "{}", stderr(&output));
+
+    let svg = stdout(&output);
+    assert!(svg.contains("The servers agree") && !svg.contains("One server"));
 }

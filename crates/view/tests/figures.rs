@@ -54,7 +54,7 @@ fn check_expectations(mut run: Run, file: &str) {
 }
 
 fn markup(mut run: Run, file: &str) -> String {
-    let steps = Figure::new(&run, Clip::default(), None).expect(file).steps;
+    let steps = Figure::new(&run, Clip::default()).expect(file).steps;
     run.seek(steps[0].hold.moment);
 
     // `static/embed.css` has the same formula.
@@ -94,7 +94,7 @@ fn markup(mut run: Run, file: &str) -> String {
 #[test]
 fn heartbeats_run_while_a_hidden_timer_runs_down() {
     let text = include_str!("../../../static/questions/read-from-follower.raft");
-    let figure = Figure::new(&run_of(text), Clip::default(), None).unwrap();
+    let figure = Figure::new(&run_of(text), Clip::default()).unwrap();
     assert!(figure.steps[0].idle.is_some());
 }
 
@@ -105,7 +105,7 @@ fn heartbeats_run_while_a_read_is_pending() {
                 at 10ms timeout 1\nat 500ms cut 2 -> 1\nthen read x to 2\n\
                 then after 5ms say \"The read waits.\"\nthen after 1s say \"It has failed.\"\n";
     let mut run = run_of(text);
-    let figure = Figure::new(&run, Clip::default(), None).unwrap();
+    let figure = Figure::new(&run, Clip::default()).unwrap();
 
     run.seek(figure.steps[0].hold.moment);
     let reader = run.world().hosts()[1].node();
@@ -117,8 +117,23 @@ fn heartbeats_run_while_a_read_is_pending() {
 fn a_figure_starts_at_its_caption_even_if_another_precedes_it_at_once() {
     let text = "at 1s say \"Apples.\"\nthen say \"Pears.\"\nthen after 1ms say \"Plums.\"\n";
     let embed = decode_embed("start=Pears", &format!("text={text}")).unwrap();
-    let figure = Figure::new(&run_of(text), embed.clip(), embed.start_moment).unwrap();
+    let figure = Figure::new(&run_of(text), embed.clip).unwrap();
 
     let captions: Vec<&str> = figure.steps.iter().map(|step| &*step.caption).collect();
     assert_eq!(captions, ["Pears.", "Plums."]);
+}
+
+#[test]
+fn a_figure_ends_at_its_caption_even_if_a_label_follows_at_once() {
+    let text = "seed 1\nat 1s say \"Apples.\"\nthen say \"Pears.\"\n\
+                then say \"Crash\"\nthen invite crash 1\nthen say \"Plums.\"\n";
+    // The action of the link is not part of the figure.
+    for link in ["", "v=2&seed=1&do=0+at+0s+crash+3&"] {
+        let query = "controls=button&start=Apples&end=Pears";
+        let embed = decode_embed(query, &format!("{link}text={text}")).unwrap();
+        let figure = Figure::new(&run_of(text), embed.clip).unwrap();
+
+        let captions: Vec<&str> = figure.steps.iter().map(|step| &*step.caption).collect();
+        assert_eq!(captions, ["Apples.", "Pears."], "{link}");
+    }
 }

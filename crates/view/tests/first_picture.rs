@@ -16,6 +16,7 @@ use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record}
 use raftworks_view::markup::{emphasis, escape};
 use raftworks_view::scenarios::introduction;
 use raftworks_view::t;
+use raftworks_view::timeline::Position;
 
 const PLACEHOLDER_HTML: &str = "../../../static/first.html";
 const PLACEHOLDER_CSS: &str = "../../../static/first.css";
@@ -50,8 +51,8 @@ pub(crate) fn options((width, height): (f64, f64), from: Time, until: Time) -> R
             height,
             ..Viewport::default()
         },
-        from,
-        until,
+        from: Position::at(from),
+        until: Position::at(until),
         has_captions: false,
         css_prefix: "f",
     }

@@ -27,7 +27,7 @@ use raftworks_view::recording::properties::{Check, Reason, Verdict};
 use raftworks_view::recording::{RecordedRun, RecordingCaption, Review, error_text};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Pacer;
-use raftworks_view::timeline::{Playhead, TimelineBuilder, track_svg};
+use raftworks_view::timeline::{Playhead, Position, TimelineBuilder, track_svg};
 
 fn example_texts() -> Vec<String> {
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
@@ -71,8 +71,8 @@ fn svg(recorded: &RecordedRun, subject: ImageSubject) -> String {
     let options = RecordOptions {
         subject,
         viewport: Viewport::default(),
-        from: Time(0),
-        until: recorded.opening_time(),
+        from: Position::default(),
+        until: Position::at(recorded.opening_time()),
         has_captions: true,
         css_prefix: "f",
     };
@@ -676,8 +676,8 @@ fn show(recorded: &RecordedRun) {
         let options = RecordOptions {
             subject,
             viewport: Viewport::default(),
-            from,
-            until: run.frontier_time(),
+            from: Position::at(from),
+            until: Position::at(run.frontier_time()),
             has_captions: true,
             css_prefix: "f",
         };

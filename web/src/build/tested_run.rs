@@ -266,7 +266,8 @@ pub(super) mod tests {
     fn the_timeline_of_a_stuck_cluster_reaches_the_deadline() {
         let (_, player) = open(idle_failure());
         assert!(
-            player.read(Playback::clip).end_us >= Some(raftworks_stages::check::RECOVERY_LIMIT_US)
+            player.read(Playback::clip).end_us()
+                >= Some(raftworks_stages::check::RECOVERY_LIMIT_US)
         );
     }
 

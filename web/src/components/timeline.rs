@@ -6,6 +6,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_sim::Time;
 use raftworks_view::timeline::track_svg::{StepMarker, draw, milestone_at};
 use raftworks_view::timeline::{TimelineBuilder, TimelineView};
 use raftworks_view::{describe, i18n, t};
@@ -81,7 +82,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         player: player.clone(),
         bar: bar.clone(),
         view: Rc::clone(&view),
-        start_us: player.read(Playback::clip).start_us,
+        start_us: player.read(Playback::clip).start.time.0,
         scale,
         has_labels: props.steps.is_empty(),
         is_dragging,
@@ -141,7 +142,7 @@ fn scrub_to(player: &Player, time_us: u64) {
     player.cancel_replay();
     let deadline_ms = platform::now_ms() + SCRUB_BUDGET_MS;
     let is_over_budget = |_| platform::now_ms() > deadline_ms;
-    player.update(|playback| playback.seek_within(Position::Time(time_us), &is_over_budget));
+    player.update(|playback| playback.seek_within(Position::at(Time(time_us)), &is_over_budget));
 }
 
 /// The pointer input of the timeline. Dragging scrubs through the run, and pressing on a label
@@ -236,7 +237,7 @@ fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
         let now_us = player.playhead().time_us;
-        let page_us = end_us.saturating_sub(player.read(Playback::clip).start_us) / 10;
+        let page_us = end_us.saturating_sub(player.read(Playback::clip).start.time.0) / 10;
         let target_us = match event.key().as_str() {
             "PageUp" => now_us.saturating_sub(page_us),
             "PageDown" => now_us.saturating_add(page_us).min(end_us),

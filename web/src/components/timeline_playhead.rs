@@ -28,7 +28,7 @@ pub(super) fn playhead_marker(marker: NodeRef) -> Html {
 #[hook]
 pub(super) fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
     let marker = marker.clone();
-    let start_us = player.read(Playback::clip).start_us;
+    let start_us = player.read(Playback::clip).start.time.0;
     let key = (player.clone(), start_us, end_us, width);
 
     use_effect_with(key, move |(player, ..)| {

@@ -28,7 +28,7 @@ pub use live::{LiveCluster, LivePart};
 pub use module_downloads::{Downloads, PendingDownload};
 pub use playback::{Answer, Origin, Playback, Position, StepPosition};
 use raftworks_scenario::Run;
-use raftworks_sim::Action;
+use raftworks_sim::{Action, Time};
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
@@ -145,12 +145,12 @@ impl Player {
 
     /// Seeks to the state after `moment` events.
     pub fn seek(&self, moment: u64) {
-        self.update(|playback| playback.seek(Position::Moment(moment)));
+        self.update(|playback| playback.seek(Position::after(moment)));
     }
 
     /// Seeks to a simulated time.
     pub fn seek_time(&self, time_us: u64) {
-        self.update(|playback| playback.seek(Position::Time(time_us)));
+        self.update(|playback| playback.seek(Position::at(Time(time_us))));
     }
 
     /// Pauses right after the event with this number.

@@ -119,7 +119,7 @@ impl Player {
         self.update(|playback| playback.open_link(&link, run, step));
 
         self.replay_to(
-            Position::Moment(link.moment),
+            Position::after(link.moment),
             Box::new(move |player| player.update(|playback| playback.arrive_at(&link))),
         );
         Ok(())
@@ -155,8 +155,8 @@ impl Player {
         {
             self.restart(Some(seed));
         }
-        if embed.start > Time(0) {
-            self.start_at(embed.start, embed.link.is_some());
+        if embed.clip.start.time > Time(0) {
+            self.start_at(embed.clip.start.time, embed.link.is_some());
         }
 
         let settings = embed.clone();
@@ -172,7 +172,7 @@ impl Player {
         self.after_replay(move |player| {
             // The origin becomes `Link` when the replay arrives, and not if it is canceled.
             if !has_link || matches!(player.read(|playback| playback.origin), Origin::Link(_)) {
-                player.replay_to(Position::Time(time.0), Box::new(|_| {}));
+                player.replay_to(Position::at(time), Box::new(|_| {}));
             }
         });
     }

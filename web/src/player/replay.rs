@@ -46,10 +46,13 @@ impl Player {
     pub fn replay_progress(&self) -> Option<u64> {
         let (done, total) = match self.0.loader.borrow().task.as_ref()? {
             Task::Recording { percent } => (*percent, 100),
-            Task::Replay { .. } => match self.read(Playback::seek_target)? {
-                Position::Moment(moment) => (self.with(|run, _| run.moment()), moment),
-                Position::Time(time_us) => (self.playhead().time_us, time_us),
-            },
+            Task::Replay { .. } => {
+                let target = self.read(Playback::seek_target)?;
+                match target.moment {
+                    Some(moment) => (self.with(|run, _| run.moment()), moment),
+                    None => (self.playhead().time_us, target.time.0),
+                }
+            }
         };
 
         // Work that is still in progress never shows as complete.

@@ -5,8 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, parse_time};
-use raftworks_sim::Time;
-use raftworks_view::app::embedding::{EmbedView, Position, VIEWS, find};
+use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::share_link::decode_embed;
 use raftworks_view::cluster::Viewport;
@@ -14,7 +13,7 @@ use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptio
 use raftworks_view::markup::escape;
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::scenarios;
-use raftworks_view::timeline::Clip;
+use raftworks_view::timeline::{Clip, Position};
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
 use crate::time_argument::resolve_position;
@@ -72,21 +71,15 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
             .map_err(|error| format!("invalid {name}: {error}"))
     };
     let start = resolve("start")?.unwrap_or_default();
-    let end = resolve("end")?.map(|end| end.time);
+    let end = resolve("end")?;
 
-    crate::run_length::check_until(&run, start.time.max(end.unwrap_or_default()))?;
+    crate::run_length::check_until(&run, start.time.max(end.unwrap_or_default().time))?;
     check_player_options(options)?;
 
     let mut html = String::from("<raft-playground");
     for &(name, value) in options {
-        match (name, end) {
-            // A time spares the player the search for a caption. It is not exact enough for
-            // `start`, because several captions can appear in one instant.
-            ("end", Some(time)) => {
-                add_attribute(&mut html, name, Some(&format!("{}us", time.0)));
-            }
-            _ if PREPROCESSOR_OPTIONS.contains(&name) => {}
-            _ => add_attribute(&mut html, name, value),
+        if !PREPROCESSOR_OPTIONS.contains(&name) {
+            add_attribute(&mut html, name, value);
         }
     }
     if value(options, "title").is_none() && !scenario.title.is_empty() {
@@ -119,18 +112,15 @@ fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
 
 /// Returns the position of a figure's last step, which a reader of the printed page cannot
 /// play up to.
-fn last_step(run: &Run, start: Position, end: Option<Time>) -> Result<Position, String> {
+fn last_step(run: &Run, start: Position, end: Option<Position>) -> Result<Position, String> {
     let clip = Clip {
-        start_us: start.time.0,
-        end_us: end.map(|end| end.0),
+        start,
+        end,
         looping: false,
     };
-    let figure = Figure::new(run, clip, start.caption_moment)?;
+    let figure = Figure::new(run, clip)?;
     let last = figure.steps.last().expect("a figure has steps");
-    Ok(Position {
-        time: Time(last.hold.time_us),
-        caption_moment: Some(last.hold.moment),
-    })
+    Ok(last.hold.into())
 }
 
 /// Returns an element that plays the recording in `file`, which mdBook copies next to the chapter.
@@ -160,7 +150,8 @@ fn recording_player(
     }
 
     let subject = poster_subject(value(options, "views").unwrap_or_default())?;
-    let poster = recorded.animation(&poster_options(recorded.opening_time(), subject));
+    let opening = Position::at(recorded.opening_time());
+    let poster = recorded.animation(&poster_options(opening, subject));
     Ok(format!("{html}>{}</raft-playground>", image(&poster)))
 }
 
@@ -198,11 +189,11 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
 /// Returns a self-contained image of the run at `position`.
 fn poster(mut run: Run, position: Position, subject: ImageSubject) -> String {
     position.seek(&mut run);
-    let still = record(run, &poster_options(position.time, subject));
+    let still = record(run, &poster_options(position, subject));
     image(&still.expect("only an animation can be too long"))
 }
 
-fn poster_options(time: Time, subject: ImageSubject) -> RecordOptions {
+fn poster_options(position: Position, subject: ImageSubject) -> RecordOptions {
     let (width, height) = POSTER_SIZE_PX;
     RecordOptions {
         subject,
@@ -211,8 +202,8 @@ fn poster_options(time: Time, subject: ImageSubject) -> RecordOptions {
             height,
             ..Viewport::default()
         },
-        from: time,
-        until: time,
+        from: position,
+        until: position,
         has_captions: true,
         css_prefix: "f",
     }

@@ -60,12 +60,9 @@ pub enum Phase {
 
 impl Figure {
     /// Finds the steps of the scenario of `run` within `clip`, or explains what a figure needs.
-    ///
-    /// If the clip starts at a caption, `start_moment` is its event count. It excludes the earlier
-    /// captions of the same instant.
-    pub fn new(run: &Run, clip: Clip, start_moment: Option<u64>) -> Result<Figure, &'static str> {
+    pub fn new(run: &Run, clip: Clip) -> Result<Figure, &'static str> {
         let mut run = scripted_run(run);
-        let holds = Steps::find(&run, clip, start_moment.unwrap_or(0));
+        let holds = Steps::find(&run, clip);
         if holds.count().is_none_or(|count| count > MAX_CAPTIONS) {
             return Err(t!("figure-invalid"));
         }

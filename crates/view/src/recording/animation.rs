@@ -20,11 +20,11 @@ impl RecordedRun {
     }
 
     /// Draws the steps from `options.from` on, and ends at the failure, which must be at
-    /// `options.until`. If the two times are equal, the result is a still image of the failure.
+    /// `options.until`. If the two are equal, the result is a still image of the failure.
     pub fn animation(&self, options: &RecordOptions) -> Animation {
         let last = self.last_step();
-        let mut steps = if options.from < options.until {
-            self.steps_between(options.from, &last)
+        let mut steps = if options.from.is_before(options.until) {
+            self.steps_between(options.from.time, &last)
         } else {
             Vec::new()
         };

@@ -53,8 +53,10 @@ struct Axis {
 impl Axis {
     /// Covers `clip`. If the clip has no end, the axis grows with `run`.
     fn new(clip: Clip, run: &Run) -> Axis {
-        let left_us = clip.start_us;
-        if let Some(right_us) = clip.end_us {
+        let left_us = clip.start.time.0;
+        if let Some(end_us) = clip.end_us() {
+            // A clip between two captions may take no time, but an axis needs a length.
+            let right_us = end_us.max(left_us + 1);
             return Axis { left_us, right_us };
         }
 

@@ -7,12 +7,14 @@
 //! - `track_svg`: draws them. The playhead is in `web/src/components/timeline_playhead.rs`.
 //! - [`pacer`]: maps virtual time to screen time, at the chosen [`speed`].
 //! - `announcer`: the labels that screen readers get.
+//! - `position`: a position in a run, given as a time or a caption.
 //! - `steps`: the captions at which Back and Next stop.
 //! - `reading`: the reading time of a caption.
 
 mod announcer;
 mod builder;
 pub mod pacer;
+mod position;
 mod reading;
 pub mod speed;
 pub mod steps;
@@ -21,7 +23,10 @@ pub mod track_svg;
 pub use announcer::Announcer;
 pub use builder::TimelineBuilder;
 pub use pacer::{Loss, Pacer, Plan, Progress, ShownLabel, ShownMessage, Stop};
+pub use position::Position;
+pub(crate) use position::without_pauses;
 use raftworks_scenario::Run;
+use raftworks_sim::Time;
 pub use reading::{reading_ms, split_first_sentence};
 pub use speed::Speed;
 
@@ -123,13 +128,25 @@ pub struct Playhead {
     pub playing: bool,
 }
 
-/// The time range to which playback and the timeline are limited. The default is unlimited.
+/// The part of a run to which playback and the timeline are limited. The default is unlimited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Clip {
-    /// Start time, in microseconds.
-    pub start_us: u64,
-    /// End time, in microseconds.
-    pub end_us: Option<u64>,
+    /// The first position. If it is only a time, the clip includes all captions of that instant.
+    pub start: Position,
+    /// The last position. If it is that of a caption, the clip includes the caption.
+    pub end: Option<Position>,
     /// Whether playback starts over at the end.
     pub looping: bool,
+}
+
+impl Clip {
+    /// Returns whether a run that has executed `moment` events by `time` has yet to reach the clip.
+    pub fn starts_after(&self, moment: u64, time: Time) -> bool {
+        time < self.start.time || moment < self.start.moment.unwrap_or(0)
+    }
+
+    /// Returns the time of the end, in microseconds.
+    pub fn end_us(&self) -> Option<u64> {
+        self.end.map(|end| end.time.0)
+    }
 }

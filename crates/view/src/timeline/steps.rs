@@ -4,8 +4,9 @@
 //! run is deterministic, so the holds ahead of the playhead are found by simulating a copy.
 
 use raftworks_scenario::{MarkKind, Run, ScenarioWorld};
+use raftworks_sim::Time;
 
-use super::Clip;
+use super::{Clip, Position};
 
 /// Maximum number of events to simulate beyond the frontier in search of captions.
 const MAX_LOOK_AHEAD_EVENTS: u64 = 20_000;
@@ -21,13 +22,13 @@ pub struct Hold {
     pub time_us: u64,
 }
 
-/// The position from which a step is replayed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ReplayStart {
-    /// An earlier caption.
-    Hold(Hold),
-    /// A time before the first caption, in microseconds.
-    Time(u64),
+impl From<Hold> for Position {
+    fn from(hold: Hold) -> Position {
+        Position {
+            time: Time(hold.time_us),
+            moment: Some(hold.moment),
+        }
+    }
 }
 
 /// The holds of a run, assuming that the user performs no further actions.
@@ -43,13 +44,13 @@ pub struct Steps {
 }
 
 impl Steps {
-    /// Finds the holds within `clip`, from event `first_moment` on.
-    pub fn find(run: &Run, clip: Clip, first_moment: u64) -> Steps {
+    /// Finds the holds within `clip`.
+    pub fn find(run: &Run, clip: Clip) -> Steps {
         if count_written(run) == 0 {
             return Steps::default();
         }
 
-        let end_us = clip.end_us.unwrap_or(u64::MAX);
+        let end_us = clip.end_us().unwrap_or(u64::MAX);
         let mut ahead = run.fork();
         ahead.seek(run.frontier());
         let gave_up_at = simulate_captions(&mut ahead, end_us);
@@ -60,11 +61,13 @@ impl Steps {
             time_us: mark.time.0,
         });
         let is_in_clip = |hold: &Hold| {
-            hold.moment >= first_moment && (clip.start_us..=end_us).contains(&hold.time_us)
+            let time = Time(hold.time_us);
+            !clip.starts_after(hold.moment, time)
+                && clip.end.is_none_or(|end| end.includes(hold.moment, time))
         };
         Steps {
             holds: holds.filter(is_in_clip).collect(),
-            start_us: clip.start_us,
+            start_us: clip.start.time.0,
             found: captions().count() as u32,
             gave_up_at,
         }
@@ -111,17 +114,17 @@ impl Steps {
     }
 
     /// Returns the start of the events that led to `hold`, or `None` if no time passes before it.
-    pub fn replay_start(&self, hold: Hold) -> Option<ReplayStart> {
+    pub fn replay_start(&self, hold: Hold) -> Option<Position> {
         let earlier = self
             .holds
             .iter()
             .rfind(|other| other.time_us < hold.time_us);
         if let Some(&earlier) = earlier {
-            return Some(ReplayStart::Hold(earlier));
+            return Some(earlier.into());
         }
 
         let lead_in_us = hold.time_us.saturating_sub(LEAD_IN_US).max(self.start_us);
-        (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us))
+        (lead_in_us < hold.time_us).then_some(Position::at(Time(lead_in_us)))
     }
 }
 
@@ -165,7 +168,7 @@ mod tests {
     const TEXT: &str = "servers 3\nat 300ms say \"One.\"\nat 400ms say \"Two.\"\nthen say \"Three.\"\nat 900ms say \"Four.\"\n";
 
     fn steps(text: &str) -> Steps {
-        Steps::find(&run_of(text, 0), Clip::default(), 0)
+        Steps::find(&run_of(text, 0), Clip::default())
     }
 
     #[test]
@@ -181,14 +184,20 @@ mod tests {
 
     #[test]
     fn clip_limits_the_steps() {
-        let clip = Clip {
-            start_us: 400_000,
-            end_us: Some(800_000),
-            looping: false,
-        };
-        let third = steps(TEXT).holds[2];
-        let count = |first| Steps::find(&run_of(TEXT, 0), clip, first).count();
-        assert_eq!((count(0), count(third.moment)), (Some(2), Some(1)));
+        for (start, end, count) in [
+            ("400ms", "800ms", 2),
+            ("Three", "800ms", 1),
+            ("One", "Two", 2),
+            ("One", "400ms", 3),
+        ] {
+            let mut run = run_of(TEXT, 0);
+            let clip = Clip {
+                start: Position::resolve(&mut run, start).unwrap(),
+                end: Position::resolve(&mut run, end),
+                looping: false,
+            };
+            assert_eq!(Steps::find(&run, clip).count(), Some(count), "{clip:?}");
+        }
     }
 
     #[test]
@@ -204,8 +213,8 @@ mod tests {
     fn replay_starts_at_an_earlier_time() {
         let steps = steps(TEXT);
         let start = |index: usize| steps.replay_start(steps.holds[index]);
-        assert_eq!(start(0), Some(ReplayStart::Time(200_000)));
-        assert_eq!(start(2), Some(ReplayStart::Hold(steps.holds[0])));
+        assert_eq!(start(0), Some(Position::at(Time(200_000))));
+        assert_eq!(start(2), Some(steps.holds[0].into()));
     }
 
     #[test]

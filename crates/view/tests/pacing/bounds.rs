@@ -8,7 +8,7 @@ use raftworks_builtin_scenarios::{ATTACKS, CHALLENGES, CHAPTERS, CRDT, EXAMPLES,
 use raftworks_scenario::Scenario;
 use raftworks_scenario::recording::Recording;
 use raftworks_view::recording::examples;
-use raftworks_view::timeline::{Plan, Stop};
+use raftworks_view::timeline::{Plan, Position, Stop};
 
 use super::film::{EPSILON_MS, Film, ms, new_run};
 use crate::claims::runs::{Rng, generate};
@@ -21,7 +21,7 @@ const MAX_GENERATED_EVENTS: u64 = 1_500;
 
 /// Plays `scenario` at 1×, checks the bounds, and returns how many labels and messages it has timed.
 fn check(name: &str, scenario: Scenario, max_events: u64) -> usize {
-    let plan = Plan::to(Stop::End(scenario.until));
+    let plan = Plan::to(Stop::End(Position::at(scenario.until)));
     let mut unpaced = new_run(scenario.clone());
     let mut film = Film::new(new_run(scenario), ms(0));
     film.play(plan, |film| film.run.moment() >= max_events);

@@ -11,7 +11,7 @@ use raftworks_sim::external::{
 };
 use raftworks_sim::{Action, Fault, LossReason, MessageId};
 use raftworks_view::describe::{LabelKind, WordsKind};
-use raftworks_view::timeline::{Pacer, Plan, Progress, Speed, Stop};
+use raftworks_view::timeline::{Pacer, Plan, Position, Progress, Speed, Stop};
 
 use super::film::{Film, assert_close, ms, new_run};
 use super::rules::healthy;
@@ -81,7 +81,7 @@ fn stops_at_one_time_differ_in_what_they_wait_for() {
     assert_close(film.play_to(Stop::Time(time)), 0.0);
     assert_eq!(film.run.moment(), moment + 1);
 
-    assert_close(film.play_to(Stop::End(time)), 1_200.0);
+    assert_close(film.play_to(Stop::End(Position::at(time))), 1_200.0);
 }
 
 #[test]

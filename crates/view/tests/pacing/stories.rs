@@ -8,7 +8,7 @@ use raftworks_view::describe::LabelKind;
 use raftworks_view::explain::rule_story::{RuleStory, forbidden_step};
 use raftworks_view::scenarios::introduction;
 use raftworks_view::timeline::steps::Steps;
-use raftworks_view::timeline::{Clip, Plan, Speed, Stop};
+use raftworks_view::timeline::{Clip, Plan, Position, Speed, Stop};
 
 use super::film::{Film, ms, new_run};
 
@@ -79,7 +79,7 @@ fn a_write_in_explore_succeeds_within_six_seconds() {
 /// Returns the time that each press of Next plays for.
 fn steps_ms(name: &str, text: &str) -> Vec<(String, f64)> {
     let mut film = Film::of(text, ms(0));
-    let steps = Steps::find(&film.run, Clip::default(), 0);
+    let steps = Steps::find(&film.run, Clip::default());
     let mut durations_ms = Vec::new();
     while let Some(hold) = steps.next(film.run.moment()) {
         let (moment, time) = (hold.moment, Time(hold.time_us));
@@ -106,7 +106,7 @@ fn steps_of_chapters_and_examples_are_short() {
 fn an_attack_plays_for_less_than_a_minute() {
     for name in ATTACKS.names() {
         let mut film = Film::of(ATTACKS.get(name).unwrap(), ms(0));
-        let end = Stop::End(film.run.scenario().until);
+        let end = Stop::End(Position::at(film.run.scenario().until));
         assert_within(60.0, &[(name, film.play_to(end))]);
     }
 }

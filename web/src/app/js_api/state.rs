@@ -82,7 +82,7 @@ pub(super) fn capture(player: &Player) -> ApiState {
             speed: player.read(|playback| playback.speed).fixed_rate(),
             event: run.moment(),
             time_us: playhead.time_us,
-            end_us: player.read(Playback::clip).end_us,
+            end_us: player.read(Playback::clip).end_us(),
             events: run.frontier(),
             seed: run.seed().to_string(),
             scenario,

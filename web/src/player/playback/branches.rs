@@ -32,7 +32,7 @@ impl Playback {
     pub fn switch_branch(&mut self, id: u32) {
         if let Ok(target) = self.tree.switch(id, self.to_saved_run()) {
             self.set_run(target);
-            self.seek(Position::Time(self.pacer.now().0));
+            self.seek(Position::at(self.pacer.now()));
         }
     }
 

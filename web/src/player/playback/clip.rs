@@ -18,25 +18,23 @@ const MIN_LENGTH_US: u64 = 1_000;
 #[derive(Default)]
 pub(super) struct ClipState {
     range: Clip,
-    /// The event count at the start, if `start` is a caption. Captions can share a time.
-    pub(super) start_moment: Option<u64>,
     /// The position of a share link, if playback begins there.
-    link_position: Option<LinkPosition>,
+    link_position: Option<Position>,
     /// The actions that came with the embed, as opposed to those of the user.
     actions: Vec<RunAction>,
-}
-
-/// The playhead of a share link, which may lie between two events.
-#[derive(Clone, Copy)]
-struct LinkPosition {
-    moment: u64,
-    time_us: u64,
 }
 
 impl Playback {
     /// Returns the range to which playback is limited.
     pub fn clip(&self) -> Clip {
-        self.clip.range
+        let mut clip = self.clip.range;
+        // The user's actions renumber the later events, so only the time of the end still applies.
+        if let Some(end) = &mut clip.end
+            && self.run.actions() != self.clip.actions
+        {
+            end.moment = None;
+        }
+        clip
     }
 
     /// Replaces the run with a finished one that ends at `end_us`, and pauses.
@@ -44,7 +42,7 @@ impl Playback {
         self.pause();
         self.load(SavedRun::new(run, ScenarioSource::Text(String::new())));
         self.origin = Origin::Finished;
-        self.clip.range.end_us = Some(end_us.max(MIN_LENGTH_US));
+        self.clip.range.end = Some(Position::at(Time(end_us.max(MIN_LENGTH_US))));
     }
 
     /// Returns whether playback has stopped at the end of a clip that does not loop.
@@ -64,9 +62,9 @@ impl Playback {
         self.prompts.reset();
 
         match self.clip.link_position {
-            Some(LinkPosition { moment, time_us }) => {
-                self.run.seek(moment);
-                self.jump_to(time_us);
+            Some(position) => {
+                position.seek(&mut self.run);
+                self.jump_to(position.time.0);
             }
             None => self.seek_start(),
         }
@@ -75,20 +73,18 @@ impl Playback {
     /// Limits the run to the embed's range, once it has been replayed to the start. If the user
     /// canceled that replay, the range starts where it stopped.
     pub(in crate::player) fn clip_run(&mut self, embed: &EmbedSettings) {
-        let time_us = self.pacer.now().0;
-        let has_arrived = time_us >= embed.start.0;
-        let starts_at_link = embed.link.is_some() && embed.start == Time(0);
-        let position = LinkPosition {
-            moment: self.run.moment(),
-            time_us,
+        let position = Position {
+            time: self.pacer.now(),
+            moment: Some(self.run.moment()),
         };
+        let mut range = embed.clip;
+        let starts_at_link = embed.link.is_some() && range.start.time == Time(0);
+        if position.time < range.start.time {
+            range.start = Position::at(position.time);
+        }
 
         self.clip = ClipState {
-            range: Clip {
-                start_us: embed.start.0.min(time_us),
-                ..embed.clip()
-            },
-            start_moment: embed.start_moment.filter(|_| has_arrived),
+            range,
             link_position: starts_at_link.then_some(position),
             actions: self.run.actions().to_vec(),
         };
@@ -99,22 +95,22 @@ impl Playback {
 
     /// Limits a recording to the range that an embed names.
     pub(in crate::player) fn clip_recording(&mut self, embed: &EmbedSettings) {
-        let length_us = self.clip().end_us.unwrap_or(MIN_LENGTH_US);
-        let end_us = embed.end.map_or(length_us, |end| end.0.min(length_us));
+        let length = Time(self.clip().end_us().unwrap_or(MIN_LENGTH_US));
+        let end = embed.clip.end.map_or(length, |end| end.time.min(length));
         self.clip.range = Clip {
-            start_us: embed.start.0.min(end_us.saturating_sub(1)),
-            end_us: Some(end_us),
-            looping: embed.looping,
+            start: Position::at(embed.clip.start.time.min(end)),
+            end: Some(Position::at(end)),
+            looping: embed.clip.looping,
         };
 
         // Seeking to the current moment moves the playhead into the new range.
-        self.seek(Position::Moment(self.run.moment()));
+        self.seek(Position::after(self.run.moment()));
     }
 
     pub(super) fn is_at_end(&self) -> bool {
-        self.clip()
-            .end_us
-            .is_some_and(|end_us| self.pacer.now().0 >= end_us)
+        self.clip().end.is_some_and(|end| {
+            self.pacer.now() >= end.time && self.run.moment() >= end.moment.unwrap_or(0)
+        })
     }
 
     /// Stops or loops at the end of the clip.
@@ -130,16 +126,17 @@ impl Playback {
     /// Moves to the start of the clip. An invited action that is due at exactly this time stays
     /// pending, because the caption at the start asks the user to perform it.
     pub(super) fn seek_start(&mut self) {
-        let start_us = self.clip().start_us;
+        let start = self.clip.range.start;
+        let start_us = start.time.0;
         let run = &mut self.run;
-        if let Some(moment) = self.clip.start_moment {
+        if let Some(moment) = start.moment {
             run.seek(moment);
         } else if start_us == 0 {
             run.seek(0);
         } else {
             run.seek_time(Time(start_us - 1));
             while run.world().invitation().is_none() {
-                if run.next_event_by(Time(start_us)).is_none() {
+                if run.next_event_by(start.time).is_none() {
                     break;
                 }
             }

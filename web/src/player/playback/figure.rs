@@ -95,7 +95,7 @@ impl Playback {
                 // The script would move on to the next step, so the heartbeats play without it.
                 Some(_) if self.run.world().has_script() => self.apply_action(Action::TakeOver),
                 Some(idle) if self.pacer.now() >= idle.end => {
-                    self.seek(Position::Time(idle.start.0));
+                    self.seek(Position::at(idle.start));
                     self.pacer.skip_reading();
                 }
                 Some(_) => {}
@@ -111,7 +111,7 @@ impl Playback {
             self.tree = BranchTree::new("");
             self.next_generation();
         }
-        self.seek(Position::Moment(step.hold.moment));
+        self.seek(Position::after(step.hold.moment));
     }
 
     fn play_to_step(&mut self, step: &FigureStep) {
@@ -144,7 +144,7 @@ mod tests {
                 let text = std::fs::read_to_string(&path).unwrap();
                 player.open_text(&text).unwrap();
                 player.update(|playback| {
-                    let figure = Figure::new(&playback.run, playback.clip(), None).unwrap();
+                    let figure = Figure::new(&playback.run, playback.clip()).unwrap();
                     playback.open_figure(figure, true);
                     check(playback, &path.to_string_lossy());
                 });

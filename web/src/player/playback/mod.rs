@@ -33,9 +33,9 @@ use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
 use raftworks_view::app::share_link::ScenarioSource;
+pub use raftworks_view::timeline::Position;
 use raftworks_view::timeline::steps::{Hold, Steps};
 use raftworks_view::timeline::{Announcer, Pacer, Playhead, Speed, Stop};
-pub use seek::Position;
 pub use steps::StepPosition;
 
 /// A run and the state of its playback.

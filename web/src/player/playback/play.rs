@@ -92,7 +92,7 @@ impl Playback {
         if self.shows_solution() {
             return self.step_through_solution(change);
         }
-        let end = Time(self.clip().end_us.unwrap_or(u64::MAX));
+        let end = Time(self.clip().end_us().unwrap_or(u64::MAX));
         self.play_to(Stop::Time(change.min(end)));
     }
 
@@ -206,7 +206,7 @@ impl Playback {
                 time: Time(hold.time_us),
             }),
             Some(Destination::Stop(stop)) => Some(*stop),
-            None => self.clip().end_us.map(|end_us| Stop::End(Time(end_us))),
+            None => self.clip().end.map(Stop::End),
         };
 
         let is_replay = matches!(self.destination, Some(Destination::Replay(..)));

@@ -2,38 +2,12 @@
 
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
-use raftworks_view::timeline::Announcer;
+use raftworks_view::timeline::{Announcer, Position};
 
 use super::{Playback, Wait};
 
 /// Number of events between checks of a time budget.
 pub(super) const BATCH_EVENTS: u64 = 64;
-
-/// A position in a run.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Position {
-    /// After this many events.
-    Moment(u64),
-    /// At this time in microseconds, after all events up to it.
-    Time(u64),
-}
-
-impl Position {
-    /// Returns whether `run` has another event before this position.
-    fn is_ahead_of(self, run: &Run) -> bool {
-        let Some(next) = run.next_time() else {
-            return false;
-        };
-        if run.moment() >= Run::MAX_EVENTS {
-            return false;
-        }
-
-        match self {
-            Position::Moment(moment) => run.moment() < moment,
-            Position::Time(time_us) => next.0 <= time_us,
-        }
-    }
-}
 
 impl Playback {
     /// Seeks to `target`, or to the nearest position within the clip.
@@ -44,7 +18,7 @@ impl Playback {
     /// Pauses after the first `moment` events.
     pub fn pause_at(&mut self, moment: u64) {
         self.pause();
-        self.seek(Position::Moment(moment));
+        self.seek(Position::after(moment));
     }
 
     /// Pauses and steps forward by `events`, or back if that is negative.
@@ -54,32 +28,39 @@ impl Playback {
 
     /// Seeks toward `target`, until `is_over_budget` objects to the number of new events or the run
     /// has to wait for its worker. In those cases, `target` becomes the [`Playback::seek_target`].
-    pub fn seek_within(&mut self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
+    pub fn seek_within(&mut self, mut target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
         let clip = self.clip();
-        let end_us = clip.end_us.unwrap_or(u64::MAX);
-        let target = match target {
+        if target.moment.is_none() {
             // Time 0 is left out: in a run without a clip, seeking there includes the events at
             // that time, whereas `seek_start` stops before them.
-            Position::Time(time_us @ 1..) if time_us <= clip.start_us => return self.seek_start(),
-            Position::Time(time_us) => Position::Time(time_us.min(end_us)),
-            Position::Moment(_) => target,
-        };
+            if target.time > Time(0) && target.time <= clip.start.time {
+                return self.seek_start();
+            }
+            if let Some(end) = clip.end
+                && end.time <= target.time
+            {
+                target = end;
+            }
+        }
 
         let has_arrived = approach(&mut self.run, target, is_over_budget);
-        let time_us = match target {
-            Position::Time(time_us) if has_arrived => time_us,
-            _ => self.run.world().now().0,
+        let time = match target.moment {
+            None if has_arrived => target.time,
+            _ => self.run.world().now(),
         };
 
-        // A `Position::Moment` can be checked against the clip only now that its time is known.
-        if time_us < clip.start_us {
+        // An event count can be checked against the clip only now that its time is known.
+        if clip.starts_after(self.run.moment(), time) {
             return self.seek_start();
         }
-        if time_us > end_us {
-            return self.seek(Position::Time(end_us));
+        if let Some(end) = clip.end
+            && target != end
+            && !end.includes(self.run.moment(), time)
+        {
+            return self.seek(end);
         }
 
-        self.jump_to(time_us);
+        self.jump_to(time.0);
         if !has_arrived {
             let then_plays = self.wait.is_none();
             self.wait = Some(Wait::Seek { target, then_plays });
@@ -128,9 +109,9 @@ fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> boo
     // Checkpoints make seeking quick up to the frontier, the last event simulated so far. Only new
     // events need a budget.
     let frontier = run.frontier();
-    match target {
-        Position::Moment(moment) => run.seek(moment.min(frontier)),
-        Position::Time(time_us) => run.seek_time(Time(time_us).min(run.frontier_time())),
+    match target.moment {
+        Some(moment) => run.seek(moment.min(frontier)),
+        None => run.seek_time(target.time.min(run.frontier_time())),
     }
 
     while target.is_ahead_of(run) {

@@ -7,9 +7,9 @@
 use std::rc::Rc;
 
 use raftworks_scenario::Run;
-use raftworks_view::timeline::steps::{Hold, ReplayStart, Steps};
+use raftworks_view::timeline::steps::{Hold, Steps};
 
-use super::{Answer, Destination, Playback, Position};
+use super::{Answer, Destination, Playback};
 
 /// The user's position among the steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -125,10 +125,7 @@ impl Playback {
         self.run.seek(end.moment);
         let replayed = Rc::new(self.run.fork());
 
-        self.seek(match start {
-            ReplayStart::Hold(hold) => Position::Moment(hold.moment),
-            ReplayStart::Time(time_us) => Position::Time(time_us),
-        });
+        self.seek(start);
         self.head_for(Destination::Replay(end, replayed));
     }
 
@@ -138,8 +135,7 @@ impl Playback {
         let mut cache = self.steps.borrow_mut();
         cache.take_if(|steps| steps.is_outrun_by(&self.run));
 
-        let first_moment = self.clip.start_moment.unwrap_or(0);
-        let find = || Rc::new(Steps::find(&self.run, self.clip(), first_moment));
+        let find = || Rc::new(Steps::find(&self.run, self.clip()));
         Rc::clone(cache.get_or_insert_with(find))
     }
 

@@ -121,7 +121,7 @@ impl Playback {
 
     fn show_rewritten_run(&mut self) {
         self.next_generation();
-        self.seek(Position::Moment(self.run.moment()));
+        self.seek(Position::after(self.run.moment()));
     }
 
     /// Returns the actions of the last command before the playhead. There are none if that command

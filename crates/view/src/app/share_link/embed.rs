@@ -10,11 +10,9 @@ use super::{
     ExpectedValue, LinkError, Pairs, RECORDING_PARAMETER, ScenarioSource, ShareLink, bad_parameter,
     decode, number, pairs, shorten, source, value,
 };
-use crate::app::embedding::{
-    CONTROLS, EmbedControls, EmbedView, Embedding, Position, VIEWS, find, without_pauses,
-};
+use crate::app::embedding::{CONTROLS, EmbedControls, EmbedView, Embedding, VIEWS, find};
 use crate::i18n;
-use crate::timeline::{Clip, Speed};
+use crate::timeline::{Clip, Position, Speed, without_pauses};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -28,37 +26,14 @@ pub struct EmbedSettings {
     pub link: Option<ShareLink>,
     /// A seed that overrides the scenario's.
     pub seed: Option<u64>,
-    /// The start time, or zero if the URL has none.
-    pub start: Time,
-    /// The event count at the start, if the start was given as a caption.
-    pub start_moment: Option<u64>,
-    /// End time. A loop without an explicit end uses the scenario's `until`.
-    pub end: Option<Time>,
-    /// Whether playback starts over at the end.
-    pub looping: bool,
+    /// The part of the run to play. A loop without an explicit end uses the scenario's `until`.
+    pub clip: Clip,
     /// The initial speed. The `speed` parameter selects a fixed rate.
     pub speed: Speed,
     /// `light` or `dark`; `None` follows the system.
     pub theme: Option<String>,
     /// The views and controls.
     pub embedding: Embedding,
-}
-
-impl EmbedSettings {
-    /// Returns the range to which playback is limited.
-    pub fn clip(&self) -> Clip {
-        Clip {
-            start_us: self.start.0,
-            end_us: self.end.map(|end| end.0),
-            looping: self.looping,
-        }
-    }
-}
-
-struct PlaybackRange {
-    start: Position,
-    end: Option<Time>,
-    looping: bool,
 }
 
 /// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
@@ -91,26 +66,28 @@ pub async fn decode_embed_with_pauses(
     };
     let scenario = Arc::new(scenario);
     let seed = number(&parameters, "seed", u64::MAX)?;
+    let embedding = embedding(&parameters, &scenario)?;
 
-    // `start` and `end` may name captions, whose times only a run can tell.
+    // `start` and `end` may name captions, whose positions only a run can tell.
     let mut run = match &link {
+        // A figure plays without the actions of a link.
+        Some(link) if embedding.controls == EmbedControls::Button => {
+            Run::new(Arc::clone(&scenario), link.seed)
+        }
         Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
         None => Run::new(Arc::clone(&scenario), seed.unwrap_or(scenario.seed)),
     };
-    let range = parse_or_seek_range(&parameters, link.as_ref(), &mut run, &mut pause).await?;
+    let clip = parse_or_seek_clip(&parameters, link.as_ref(), &mut run, &mut pause).await?;
 
     Ok(EmbedSettings {
         source,
         recording,
         link,
         seed,
-        start: range.start.time,
-        start_moment: range.start.caption_moment,
-        end: range.end,
-        looping: range.looping,
+        clip,
         speed: speed(&parameters, &scenario)?,
         theme: theme(&parameters)?,
-        embedding: embedding(&parameters, &scenario)?,
+        embedding,
     })
 }
 
@@ -121,12 +98,12 @@ fn recording_placeholder() -> (ScenarioSource, Scenario) {
 }
 
 /// Resolves `start`, `end` and `loop`. Simulates `run` to find each bound that names a caption.
-async fn parse_or_seek_range(
+async fn parse_or_seek_clip(
     pairs: &Pairs,
     link: Option<&ShareLink>,
     run: &mut Run,
     pause: &mut impl AsyncFnMut(),
-) -> Result<PlaybackRange, LinkError> {
+) -> Result<Clip, LinkError> {
     // The search for a caption advances `run`, so the one for `end` continues where `start` was
     // found.
     let start = parse_or_seek_bound(pairs, "start", run, pause)
@@ -134,27 +111,27 @@ async fn parse_or_seek_range(
         .unwrap_or_default();
     let looping = flag(pairs, "loop").unwrap_or(false);
     let end = match parse_or_seek_bound(pairs, "end", run, pause).await? {
-        Some(end) => Some(end.time),
+        Some(end) => Some(end),
         // A loop needs an end, but the length of a recording is not known yet.
-        None if looping && !has_recording(pairs) => Some(run.scenario().until),
+        None if looping && !has_recording(pairs) => Some(Position::at(run.scenario().until)),
         None => None,
     };
 
     // A `start` at time zero counts as no `start`: in both cases, `end` must follow the playhead of
     // the share link, if there is one.
-    let initial_us = match link {
-        Some(link) if start.time == Time(0) => link.time_us,
-        _ => start.time.0,
+    let initial = match link {
+        Some(link) if start.time == Time(0) => Position::at(Time(link.time_us)),
+        _ => start,
     };
     if let Some(end) = end
-        && end.0 <= initial_us
+        && !initial.is_before(end)
     {
-        let found = value(pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
-        let expected = ExpectedValue::TimeAfter(initial_us);
+        let found = value(pairs, "end").map_or_else(|| i18n::time(end.time.0), str::to_owned);
+        let expected = ExpectedValue::TimeAfter(initial.time.0);
         return Err(bad_parameter("end", &found, expected));
     }
 
-    Ok(PlaybackRange {
+    Ok(Clip {
         start,
         end,
         looping,
@@ -275,7 +252,7 @@ mod tests {
         let embed = decode_embed(query, "").unwrap();
         let source = ScenarioSource::BuiltIn("leader-crash");
         assert_eq!((embed.source, embed.seed), (source, Some(9)));
-        assert_eq!(embed.start, Time(1_200_000));
+        assert_eq!(embed.clip.start.time, Time(1_200_000));
         assert!(!embed.embedding.autoplay && embed.theme.as_deref() == Some("dark"));
 
         assert!(decode_embed("", "").is_err());
@@ -323,13 +300,13 @@ mod tests {
     #[test]
     fn start_and_end_accept_captions_and_loop_defaults_to_until() {
         let text = "#text=servers 3\nuntil 2s\nat 300ms say \"One.\"\nat 700ms say \"Two.\"";
-        let clip = |query| decode_embed(query, text).unwrap().clip();
+        let clip = |query| decode_embed(query, text).unwrap().clip;
         let captions = clip("start=One&end=Two");
         assert_eq!(
-            (captions.start_us, captions.end_us),
+            (captions.start.time.0, captions.end_us()),
             (300_000, Some(700_000))
         );
-        assert_eq!(clip("loop=1").end_us, Some(2_000_000));
+        assert_eq!(clip("loop=1").end_us(), Some(2_000_000));
         assert_eq!(clip("unknown=1"), Clip::default());
     }
 
@@ -339,9 +316,9 @@ mod tests {
         let mut pauses = 0;
         let decoding = decode_embed_with_pauses("start=Late", text, async || pauses += 1);
         let embed = without_pauses(decoding).unwrap();
-        assert_eq!(embed.start, Time(50_000_000));
+        assert_eq!(embed.clip.start.time, Time(50_000_000));
         // The search pauses after every 64 events.
-        assert_eq!(pauses, embed.start_moment.unwrap() / 64);
+        assert_eq!(pauses, embed.clip.start.moment.unwrap() / 64);
         assert!(pauses > 10);
     }
 }

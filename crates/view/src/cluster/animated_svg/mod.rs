@@ -1,8 +1,8 @@
 //! Renders part of a run as a self-contained SVG that is animated by CSS alone.
 //!
 //! The run is played by the same pacer as in the playground. A piece of markup is reused across
-//! frames, with keyframes that make it visible at the right times and move it. A time range of zero
-//! length produces a still image.
+//! frames, with keyframes that make it visible at the right times and move it. An empty range
+//! produces a still image.
 
 mod captions;
 mod css;
@@ -21,7 +21,7 @@ pub use steps::{AnimationStep, record_steps};
 
 use super::{DisplayOptions, Viewport, export_style};
 use crate::markup::{emphasis, escape};
-use crate::timeline::{Pacer, Progress, Stop, reading_ms, split_first_sentence};
+use crate::timeline::{Pacer, Position, Progress, Stop, reading_ms, split_first_sentence};
 use crate::{i18n, t};
 
 /// Caption length, in characters, above which an animation shows only the first sentence.
@@ -39,10 +39,10 @@ pub struct RecordOptions {
     pub subject: ImageSubject,
     /// Size of the image.
     pub viewport: Viewport,
-    /// Start of the time range.
-    pub from: Time,
-    /// End of the time range. If it equals `from`, the result is a still image.
-    pub until: Time,
+    /// Start of the range.
+    pub from: Position,
+    /// End of the range. If it equals `from`, the result is a still image.
+    pub until: Position,
     /// Whether to draw the scenario's captions.
     pub has_captions: bool,
     /// Prefix for CSS class and keyframe names, so that several animations can share a document.
@@ -51,7 +51,11 @@ pub struct RecordOptions {
 
 impl RecordOptions {
     fn is_animated(&self) -> bool {
-        self.from < self.until
+        // Within one instant, only the captions take screen time.
+        if self.has_captions {
+            return self.from.is_before(self.until);
+        }
+        self.from.time < self.until.time
     }
 
     /// Returns the caption to show. Animations reduce long captions to their first sentence,
@@ -100,14 +104,14 @@ impl Display for TooLong {
 
 impl std::error::Error for TooLong {}
 
-/// Records `run` from its current position to the end of the time range in `options`.
+/// Records `run` from its current position to the end of the range in `options`.
 ///
 /// # Errors
 ///
 /// Returns [`TooLong`] if the animation would exceed the limit on its duration or on its frames.
 pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
     let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
-    let mut pacer = Pacer::at(&run, options.from);
+    let mut pacer = Pacer::at(&run, options.from.time);
 
     if !options.is_animated() {
         recorder.set_caption(options.caption(run.world()));
@@ -147,7 +151,7 @@ fn max_small_lines(run: &Run, options: &RecordOptions) -> usize {
             measured = current.cloned();
             max_lines = max_lines.max(captions::small_lines(&text, options.viewport));
         }
-        if ahead.next_event_by(options.until).is_none() {
+        if !options.until.is_ahead_of(&ahead) || ahead.step_forward().is_none() {
             return max_lines;
         }
     }

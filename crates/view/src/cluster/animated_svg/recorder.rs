@@ -47,7 +47,7 @@ impl Recorder {
                 options.subject,
                 viewport,
                 run,
-                (options.from, options.until),
+                (options.from.time, options.until.time),
             ),
             options: *options,
             sprites: Vec::new(),

@@ -36,7 +36,7 @@ pub fn record_steps(mut run: Run, options: &RecordOptions, steps: &[AnimationSte
         .map(|step| captions::small_lines(&step.caption, options.viewport))
         .max()
         .unwrap_or(0);
-    run.seek_time(options.from);
+    options.from.seek(&mut run);
     let mut recorder = Recorder::new(&run, options, small_lines);
 
     // Seeking to the start of the range may have passed the first step.

@@ -5,7 +5,7 @@ use raftworks_sim::Time;
 use super::viewport;
 use crate::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use crate::run_of;
-use crate::timeline::{Pacer, Plan, Stop, reading_ms};
+use crate::timeline::{Pacer, Plan, Position, Stop, reading_ms};
 
 /// Records the cluster view over a time range, in a small viewport.
 fn record_cluster(text: &str, from_us: u64, until_us: u64) -> Animation {
@@ -16,8 +16,8 @@ fn record_subject(subject: ImageSubject, text: &str, (from_us, until_us): (u64, 
     let options = RecordOptions {
         subject,
         viewport: viewport(640.0, 420.0),
-        from: Time(from_us),
-        until: Time(until_us),
+        from: Position::at(Time(from_us)),
+        until: Position::at(Time(until_us)),
         has_captions: true,
         css_prefix: "f",
     };
@@ -108,7 +108,7 @@ fn animation_has_the_words_and_the_pace_of_the_playground() {
     let mut run = run_of(text, 0);
     let mut pacer = Pacer::at(&run, Time(0));
     let plan = Plan {
-        stop: Some(Stop::End(Time(60_000))),
+        stop: Some(Stop::End(Position::at(Time(60_000)))),
         ..Plan::default()
     };
     while pacer.advance(&mut run, &mut 1_000.0, plan).can_continue() {}

@@ -2,7 +2,7 @@
 
 use raftworks_sim::Time;
 
-use crate::timeline::Speed;
+use crate::timeline::{Position, Speed};
 
 /// The speed and the destination of playback. It may change at any time.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -42,16 +42,17 @@ pub enum Stop {
     },
     /// After all events up to a time.
     Time(Time),
-    /// Like `Time`, but only once the caption and the labels have been read. Use it if the picture
-    /// does not stay, as in a loop.
-    End(Time),
+    /// At a position, but only once the caption and the labels have been read. Use it if the
+    /// picture does not stay, as in a loop.
+    End(Position),
 }
 
 impl Stop {
     /// Returns the virtual time of the stop.
     pub fn time(self) -> Time {
         match self {
-            Stop::Event { time, .. } | Stop::Time(time) | Stop::End(time) => time,
+            Stop::Event { time, .. } | Stop::Time(time) => time,
+            Stop::End(end) => end.time,
         }
     }
 
@@ -60,7 +61,8 @@ impl Stop {
             return true;
         }
         let stop_us = self.time().0 as f64;
-        now_us >= stop_us && next_event_us > stop_us
+        let excludes_next = matches!(self, Stop::End(end) if !end.includes(events + 1, end.time));
+        now_us >= stop_us && (next_event_us > stop_us || excludes_next)
     }
 }
 
