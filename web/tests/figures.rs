@@ -84,6 +84,20 @@ async fn a_caption_before_a_label_keeps_its_outline() {
 }
 
 #[wasm_bindgen_test]
+async fn a_figure_stays_at_the_caption_that_ends_it() {
+    let text = js_sys::encode_uri_component(include_str!("../../static/article/one-leader.raft"));
+    let page = Page::embed(&format!("controls=button&end=S1+sent&text={text}")).await;
+
+    page.click("Write x = 4").await;
+    page.advance_until(|| page.has_control("Replay")).await;
+    page.advance(15_000).await;
+    assert!(page.text(OUTCOME).starts_with("S1 sent"));
+
+    page.click("Replay").await;
+    assert!(page.has_control("Write x = 4"));
+}
+
+#[wasm_bindgen_test]
 async fn a_figure_refuses_an_invitation_with_a_choice_of_servers() {
     let page = figure("at 1s say \"Crash\"\nthen invite crash 3 4\nthen say \"Down.\"").await;
     assert!(page.shows("must name one server"));

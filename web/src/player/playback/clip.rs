@@ -17,7 +17,7 @@ const MIN_LENGTH_US: u64 = 1_000;
 /// A clip and the state that playback returns to when it starts over.
 #[derive(Default)]
 pub(super) struct ClipState {
-    range: Clip,
+    pub(super) range: Clip,
     /// The position of a share link, if playback begins there.
     link_position: Option<Position>,
     /// The actions that came with the embed, as opposed to those of the user.

@@ -16,6 +16,8 @@ use super::{Playback, Position};
 impl Playback {
     /// Plays the run as `figure`. If `idles` is set, heartbeats start by themselves at each step.
     pub fn open_figure(&mut self, figure: Figure, idles: bool) {
+        // The end has chosen the last step. The heartbeats there and the user's faults run past it.
+        self.clip.range.end = None;
         self.figure = Some(Rc::new(figure));
         self.figure_idles = idles;
         self.reset_figure();
@@ -184,6 +186,31 @@ mod tests {
                         playback.advance(60_000.0, IS_SELF_PACED, &|| false);
                     }
                 }
+            }
+        });
+    }
+
+    #[test]
+    fn a_figure_can_end_at_any_later_caption() {
+        for_each_figure(|playback, name| {
+            let (whole, _) = playback.figure().unwrap();
+            for step in whole.steps[1..]
+                .iter()
+                .filter(|step| !step.caption.is_empty())
+            {
+                let end = Position::resolve(&mut scripted_run(&playback.run), &step.caption);
+                playback.clip.range.end = Some(end.expect(name));
+                let figure = Figure::new(&playback.run, playback.clip.range).expect(name);
+                let last = figure.steps.len() - 1;
+                assert_eq!(figure.steps[last].caption, step.caption, "{name}");
+
+                playback.open_figure(figure, true);
+                for _ in 0..last {
+                    playback.press_figure();
+                    playback.skip();
+                }
+                playback.advance(15_000.0, IS_SELF_PACED, &|| false);
+                assert_eq!(playback.figure().unwrap().1, Phase::At(last), "{name}");
             }
         });
     }
