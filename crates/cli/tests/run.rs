@@ -61,6 +61,18 @@ fn json_has_the_documented_fields() {
 }
 
 #[test]
+fn a_gap_in_the_client_numbers_is_reported_with_the_next_number() {
+    let text = "servers 3\nuntil 2s\nat 1s write x=1 to 1\nthen write x=2 to 3 from client 2\n";
+    let path = file("second-client.raft", text.as_bytes());
+
+    let text = stdout(&raftworks(&["run", &path]));
+    assert!(
+        text.contains("reason: client 1 must be used first"),
+        "{text}"
+    );
+}
+
+#[test]
 fn reports_skipped_and_untriggered_steps() {
     let text = "servers 4\nmembers 1 2 3\nuntil 3s\n\nat 1s add voter 4\n\
                 when fall-back crash 1\nthen restart 1\nat 2s crash 3\nat 2500ms crash 3\nat 4s heal\n";

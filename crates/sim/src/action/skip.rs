@@ -55,8 +55,10 @@ pub enum FailedPrecondition {
     NoBackup(ServerId),
     /// The user's client has no request to resend or abandon.
     NoRequest,
-    /// The client is waiting for a response, has a workload of its own, or cannot be created yet.
+    /// The client is waiting for a response, or has a workload of its own.
     ClientUnavailable(ClientId),
+    /// The client cannot be created before this one, which has the next unused number.
+    ClientOutOfOrder(ClientId),
     /// No matching message has been captured, is in flight or is being held.
     NoSuchMessage,
     /// There are already this many servers, which is the simulator's limit.

@@ -314,6 +314,9 @@ impl Display for FailedPrecondition {
             FailedPrecondition::ClientUnavailable(client) => {
                 write!(f, "client {} is not free to send a request", client.0)
             }
+            FailedPrecondition::ClientOutOfOrder(next) => {
+                write!(f, "client {} must be used first", next.0)
+            }
             FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
         }
     }

@@ -16,7 +16,12 @@ impl World {
 
     /// Checks that client `id` can send a request, and creates it if it is the next one.
     pub(super) fn prepare_manual_client(&mut self, id: ClientId) -> Result<(), SkipReason> {
-        if id.0 as usize == self.clients.len() {
+        let next = ClientId(self.clients.len() as u32);
+        if id.0 > next.0 {
+            let reason = FailedPrecondition::ClientOutOfOrder(next);
+            return Err(SkipReason::NotPossible(reason));
+        }
+        if id == next {
             self.add_client(manual_client);
         }
         match self.clients.get(id.0 as usize) {
