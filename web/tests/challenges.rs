@@ -170,6 +170,23 @@ async fn crashing_a_leader_that_has_sent_the_write_is_a_near_miss() {
 }
 
 #[wasm_bindgen_test]
+async fn an_election_after_the_write_was_sent_is_a_near_miss() {
+    for has_arrived in [false, true] {
+        let page = Page::open("#v=2&scenario=challenge-lost-write").await;
+        page.act("write x=1 to 1 from client 0").await;
+        run_until(&page, || page.count(".goals .is-met") == 1).await;
+        choose(&page, 1, "Crash").await;
+        if has_arrived {
+            run_until(&page, || page.shows("Not quite.")).await;
+        }
+
+        choose(&page, 2, "Start election").await;
+        run_until(&page, || page.shows("The write has reached a majority")).await;
+        assert!(page.has_control("Go back"));
+    }
+}
+
+#[wasm_bindgen_test]
 async fn a_phone_shows_the_terms_of_both_leaders() {
     let page = Page::open_on(Device::PHONE, "#v=2&scenario=challenge-two-leaders").await;
     choose(&page, 1, "Isolate").await;
