@@ -8,6 +8,8 @@ mod challenges;
 #[cfg(target_arch = "wasm32")]
 mod controls;
 #[cfg(target_arch = "wasm32")]
+mod demonstrations;
+#[cfg(target_arch = "wasm32")]
 mod diagrams;
 mod digests;
 #[cfg(target_arch = "wasm32")]

@@ -35,7 +35,7 @@ async fn figure_8_takes_at_most_fifteen_actions() {
 
     page.click("Next challenge").await;
     assert!(!page.shows("Watch the solution"), "the hint is closed");
-    assert_eq!(page.count(".undo:enabled"), 0);
+    assert_eq!(page.count(".undo:not([aria-disabled])"), 0);
     assert!(page.shows("fewest cuts"));
 }
 

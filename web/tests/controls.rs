@@ -108,10 +108,8 @@ async fn a_link_between_followers_is_cut_in_either_direction_or_both() {
 async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
     let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
     page.api("seekTime(7000)").await;
-    page.api("play()").await;
 
     page.click_on(".message[role=button]").await;
-    assert_eq!(page.state()["playing"], false);
     assert_eq!(page.text(HEADLINE), "RequestVote");
     assert!(page.shows("lastLogIndex") && page.shows("due at 0.012 s"));
 

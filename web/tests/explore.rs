@@ -18,7 +18,7 @@ async fn every_press_is_answered_in_the_next_frame() {
         let page = cluster(servers).await;
         for command in presses.split(' ') {
             if command == "-" {
-                skip(&page, 2_000).await;
+                page.skip(2_000).await;
                 continue;
             }
 
@@ -43,7 +43,7 @@ async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
                 assert!(elapsed_ms <= 6_000, "{elapsed_ms} ms: {:?}", page.history());
 
                 page.act(&format!("crash {victim}")).await;
-                skip(&page, 2_000).await;
+                page.skip(2_000).await;
             }
         }
     }
@@ -107,7 +107,7 @@ async fn a_write_without_a_leader_waits_and_then_succeeds() {
     assert!(page.text(CARD).contains("no leader yet"));
     assert!(page.shows("Your write x = 4 waits for a leader"));
 
-    skip(&page, 1_000).await;
+    page.skip(1_000).await;
     assert!(has_succeeded(&page, 4));
 }
 
@@ -116,7 +116,7 @@ async fn the_card_omits_only_the_writes_that_prepare_a_new_cluster() {
     assert_eq!(cluster(5).await.text(CARD), "you");
 
     let page = Page::scenario("servers 3\nuntil 2s\nat 1s write x=1").await;
-    skip(&page, 1_900).await;
+    page.skip(1_900).await;
     assert!(page.text(CARD).contains("succeeded"));
 }
 
@@ -124,9 +124,9 @@ async fn the_card_omits_only_the_writes_that_prepare_a_new_cluster() {
 async fn a_wiped_server_has_a_way_back() {
     let page = cluster(5).await;
     page.act("wipe 3").await;
-    for repair in ["Restart S3", "Repair readmit S3"] {
+    for repair in ["Repair first step", "Repair readmit S3"] {
         page.click(repair).await;
-        skip(&page, 500).await;
+        page.skip(500).await;
     }
     assert_eq!(page.state()["servers"][2]["commit_index"], 4);
 }
@@ -139,11 +139,11 @@ async fn repair_undoes_every_fault_at_once() {
     }
 
     page.click("Repair all faults").await;
-    skip(&page, 2_000).await;
+    page.skip(2_000).await;
     assert!(page.shows("All five voters are available."));
     assert_eq!(
         page.texts(".faults [aria-disabled]"),
-        ["Restart", "Heal", "Repair"]
+        ["Restart servers", "Heal cut links", "Repair all faults"]
     );
 }
 
@@ -168,10 +168,13 @@ async fn a_second_partition_starts_afresh() {
         "Isolate the leader",
     ] {
         page.click(button).await;
-        skip(&page, 1_000).await;
+        page.skip(1_000).await;
     }
 
-    assert!(page.text("[data-client='1']").starts_with("Write S1 +3"));
+    assert!(
+        page.text("[data-client='1']")
+            .starts_with("Write S1’s side")
+    );
     assert_eq!(page.text("[data-key=client-1]"), "client 1");
 }
 
@@ -179,7 +182,7 @@ async fn a_second_partition_starts_afresh() {
 async fn a_line_of_the_history_replays_its_event() {
     let page = cluster(5).await;
     page.click("Crash the leader").await;
-    skip(&page, 1_000).await;
+    page.skip(1_000).await;
     let history = page.history();
 
     page.click("S1 crashes").await;
@@ -195,7 +198,7 @@ async fn a_phone_shows_the_newest_lines_and_the_rest_on_request() {
     assert!(page.shows("Select any server, link or message to break it."));
 
     page.click("Crash the leader").await;
-    skip(&page, 1_000).await;
+    page.skip(1_000).await;
     assert!(page.shows("wins the election for term 2") && !page.shows("election for term 1"));
 
     page.click("History").await;
@@ -234,14 +237,14 @@ async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
     for _ in 0..20 {
         let page = Page::open_on(Device::PHONE, "#tab=explore").await;
         page.api("pause()").await;
-        let places = fault_places(&page);
+        let initial = places(&page, ".faults button");
 
         for _ in 0..10 {
             let action = actions[rng.between(0, actions.len() as u64 - 1) as usize]
                 .replace('A', &rng.between(1, 5).to_string())
                 .replace('B', &rng.between(1, 5).to_string());
             page.api(&format!("act('{action}')")).await;
-            skip(&page, rng.between(0, 30).pow(2)).await;
+            page.skip(rng.between(0, 30).pow(2)).await;
 
             let status = page.text(".column");
             assert_eq!(
@@ -249,16 +252,113 @@ async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
                 json!([]),
                 "{status}"
             );
-            assert_eq!(fault_places(&page), places, "{status}");
+            assert_eq!(places(&page, ".faults button"), initial, "{status}");
         }
     }
+}
+
+#[wasm_bindgen_test]
+async fn closing_a_selected_message_resumes_playback() {
+    let page = Page::open("#tab=explore").await;
+    page.click("Write").await;
+    page.advance(500).await;
+    // The second key delays the message.
+    for key in ["Escape", "d"] {
+        page.click_on(".cluster .message[tabindex]").await;
+        assert!(says_paused(&page));
+
+        page.press(key).await;
+        assert!(!says_paused(&page) && page.has_control("Crash the leader"));
+    }
+}
+
+#[wasm_bindgen_test]
+async fn an_action_resumes_playback_unless_the_user_has_stopped_it() {
+    let page = Page::open("#tab=explore").await;
+    page.click("Write").await;
+    page.advance(1_000).await;
+
+    // These keys pause, step and seek.
+    for keys in [&[][..], &[" ", " "], &["ArrowRight"], &["End"]] {
+        page.reload().await;
+        assert!(says_paused(&page));
+        for key in keys {
+            page.press(key).await;
+        }
+        page.click("Write").await;
+        assert_eq!(says_paused(&page), !keys.is_empty(), "after {keys:?}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn reduced_motion_plays_only_until_the_outcome() {
+    let page = Page::open_on(Device::REDUCED_MOTION, "#tab=explore").await;
+    page.type_text("]]").await;
+    for (button, outcome) in [
+        ("Crash the leader", "for term 2"),
+        ("Write", "x = 4 succeeds"),
+    ] {
+        assert!(says_paused(&page));
+        page.click(button).await;
+        page.advance_until(|| says_paused(&page)).await;
+        assert!(page.history().last().unwrap().ends_with(outcome));
+        assert!(page.text(".headline").ends_with("is the leader."));
+    }
+
+    page.click("Write").await;
+    page.click("Undo").await;
+    assert!(says_paused(&page));
+}
+
+#[wasm_bindgen_test]
+async fn undo_and_redo_keep_their_places() {
+    for device in [Device::LAPTOP, Device::PHONE] {
+        let page = Page::open_on(device, "#tab=explore").await;
+        let initial = places(&page, ".history button");
+        for button in ["Write", "Crash the leader", "Undo", "Undo", "Undo"] {
+            page.click(button).await;
+            assert_eq!(places(&page, ".history button"), initial);
+        }
+        assert!(page.has_control("Write x = 4"));
+        assert_eq!(page.count(".undo[aria-disabled]:not(.redo)"), 1);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_column_drops_its_hint_and_reports_no_past_outage() {
+    let page = cluster(5).await;
+    assert!(page.shows("Select any server"));
+    for button in ["Lossy network", "Repair lossy links", "Crash the leader"] {
+        page.click(button).await;
+    }
+    page.skip(1_000).await;
+    assert!(page.shows("The network stops losing messages"));
+    assert!(!page.shows("Select any server") && !page.shows("working leader"));
+
+    page.click("State").await;
+    assert!(page.shows("Time without a working leader"));
+}
+
+#[wasm_bindgen_test]
+async fn the_sequence_diagram_names_the_steady_load_and_a_pause() {
+    let page = cluster(3).await;
+    page.click("Steady load").await;
+    page.click("Sequence").await;
+    assert_eq!(page.texts("[data-lane]").last().unwrap(), "steady load");
+    assert!(page.text(".diagram-hint").starts_with("paused"));
+}
+
+fn says_paused(page: &Page) -> bool {
+    let says_paused = page.text(".omissions").starts_with("paused");
+    assert_eq!(page.state()["playing"], !says_paused);
+    says_paused
 }
 
 /// Opens a new cluster in Explore, paused.
 async fn cluster(servers: u64) -> Page {
     let saved = raftworks_view::app::sandbox::new_cluster(servers);
     let page = Page::scenario(&saved.run.scenario().to_string()).await;
-    skip(&page, 600).await;
+    page.skip(600).await;
     page
 }
 
@@ -266,21 +366,14 @@ async fn press(page: &Page, command: &str) {
     page.click_on(&format!("[data-command={command}]")).await;
 }
 
-/// Seeks forward, to a time between two events.
-async fn skip(page: &Page, virtual_ms: u64) {
-    let now_us = page.state()["time_us"].as_u64().unwrap();
-    page.api(&format!("seekTime({})", now_us + 1_000 * virtual_ms + 1))
-        .await;
-}
-
 fn has_succeeded(page: &Page, value: u64) -> bool {
     page.history()
         .contains(&format!("Your write x = {value} succeeds"))
 }
 
-fn fault_places(page: &Page) -> Value {
-    page.eval(
-        "[...document.querySelectorAll('.faults button')]
-            .map((button) => button.getBoundingClientRect().toJSON())",
-    )
+fn places(page: &Page, selector: &str) -> Value {
+    page.eval(&format!(
+        "[...document.querySelectorAll('{selector}')]
+            .map((button) => button.getBoundingClientRect().toJSON())"
+    ))
 }

@@ -152,8 +152,11 @@ async fn captions_are_timed_where_there_is_no_next_button() {
         page.api("speed(1)").await;
         page.api("play()").await;
 
-        let shown_ms = page.advance_until(|| page.shows("Done.")).await;
+        let shown_ms = page
+            .advance_until(|| page.state()["caption"] == "Done.")
+            .await;
         assert!((2_000..2_500).contains(&shown_ms), "{shown_ms}");
+        page.wait_for_text("Done.").await;
     }
 
     check(Page::embed("scenario=leader-crash").await).await;

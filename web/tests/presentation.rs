@@ -18,7 +18,7 @@ const SMALLEST_FONT: &str = "Math.min(...[...document.querySelectorAll('.column 
 async fn present(fragment: &str) -> Page {
     let page = Page::open_on(PROJECTOR, fragment).await;
     page.press("f").await;
-    assert_eq!(page.count(".presenting"), 1);
+    assert_eq!(page.count(".is-presenting"), 1);
     page
 }
 
@@ -39,6 +39,35 @@ async fn a_selected_server_offers_its_actions() {
     page.click_server(3).await;
     page.click("Crash").await;
     assert_eq!(page.count(".server.down"), 1);
+
+    page.press("Escape").await;
+    assert!(page.has_control("Crash the leader") && page.shows("S3 crashes"));
+    assert_eq!(page.count(".is-presenting"), 1);
+}
+
+#[wasm_bindgen_test]
+async fn the_picture_of_explore_does_not_shrink() {
+    let page = present("#tab=explore").await;
+    let width = || {
+        page.eval("document.querySelector('.stage').clientWidth")
+            .as_u64()
+    };
+    let presented = width();
+    page.press("Escape").await;
+    assert!(presented >= width());
+}
+
+#[wasm_bindgen_test]
+async fn a_touch_screen_can_play_and_leave() {
+    for fragment in ["#tab=explore", "#tab=learn&v=2&scenario=leader-election"] {
+        let page = Page::open_on(Device::PHONE, &format!("{fragment}&present=1")).await;
+        page.api("pause()").await;
+        page.click_on("[data-command=play]").await;
+        assert_eq!(page.state()["playing"], true);
+
+        page.click("Close presentation mode").await;
+        assert_eq!(page.count(".is-presenting"), 0);
+    }
 }
 
 #[wasm_bindgen_test]

@@ -78,11 +78,11 @@ async fn a_link_selects_the_tab_and_presentation_mode() {
         .await;
 
     page.reload().await;
-    assert_eq!(page.count(".presenting"), 1);
+    assert_eq!(page.count(".is-presenting"), 1);
     assert_eq!(page.digest(), digest);
 
     page.navigate("#tab=explore").await;
-    assert_eq!(page.count(".presenting"), 0);
+    assert_eq!(page.count(".is-presenting"), 0);
 }
 
 /// `raftworks link --at CAPTION` points at the last event of the caption's instant.

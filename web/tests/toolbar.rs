@@ -42,7 +42,7 @@ async fn only_the_majority_side_of_a_partition_commits_its_write() {
 
     page.click("Heal").await;
     skip_a_second(&page).await;
-    assert!(page.shows("S1 reports your write x = 4 as overwritten"));
+    assert!(page.shows("Your write x = 4 is lost"));
     assert_eq!(page.count(".cluster rect.overwritten"), 2);
     assert!(page.has_control("Write x = 6") && page.has_control("Partition"));
 }
@@ -51,13 +51,13 @@ async fn only_the_majority_side_of_a_partition_commits_its_write() {
 async fn a_read_stays_on_its_side_of_a_partition() {
     let page = paused_explore().await;
     partition(&page, &[1]).await;
-    for request in ["Write S2 +3", "Read S1"] {
+    for request in ["Write S2’s side", "Read S1"] {
         page.click(request).await;
         skip_a_second(&page).await;
     }
     assert!(page.shows("S1 refuses your read of x"));
 
-    page.click("Read S2 +3").await;
+    page.click("Read S2’s side").await;
     skip_a_second(&page).await;
     assert!(page.shows("Client 1’s read of x returns 4"));
     assert!(page.text("[data-key=client-0]").starts_with("you"));
@@ -71,7 +71,7 @@ async fn a_pending_write_is_not_retried_across_a_new_partition() {
 
         partition(&page, &[1]).await;
         assert!(page.text("[data-key=client-0]").contains("is waiting"));
-        assert!(!page.shows("tries again"));
+        assert!(!page.shows("tries again at"));
 
         // The partition and any end of the retries are undone together.
         page.click("Undo").await;

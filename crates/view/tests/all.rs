@@ -4,6 +4,7 @@ mod catalogs;
 mod challenges;
 mod claims;
 mod course;
+mod demonstrations;
 mod documents;
 mod figures;
 mod first_picture;

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld, parse_action};
 use raftworks_sim::{Action, Role, ServerId, Time};
 use raftworks_view::app::sandbox::{new_cluster, setup_requests};
 use raftworks_view::app::share_link::{ShareLink, decode, encode};
+use raftworks_view::controls::{buttons, common_faults, pickers, repairs};
 use raftworks_view::explain::journal::{lines, newest_line};
 use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::explain::status::{Claim, cluster_status};
@@ -25,16 +26,12 @@ fn cluster(steps: &str, ms: u64) -> Run {
 /// Returns the lines of the history, oldest first.
 pub(crate) fn history(run: &Run) -> Vec<String> {
     let journal = run.journal();
-    let mut texts: Vec<String> = lines(
-        journal,
-        journal.lines().len(),
-        setup_requests(run.scenario()),
-    )
-    .map(|line| match line.count {
-        1 => line.text,
-        count => format!("{} ×{count}", line.text),
-    })
-    .collect();
+    let mut texts: Vec<String> = lines(run, journal.lines().len(), setup_requests(run.scenario()))
+        .map(|line| match line.count {
+            1 => line.text,
+            count => format!("{} ×{count}", line.text),
+        })
+        .collect();
     texts.reverse();
     texts
 }
@@ -101,9 +98,9 @@ fn the_history_is_the_same_after_a_seek_and_in_a_link() {
 #[test]
 fn repetitions_fold_and_an_action_in_the_past_takes_them_back() {
     let mut run = cluster("at 1s isolate 5", 5_000);
-    let elections = run.world().hosts()[4].node().term().0 - 1;
-    let folded = format!("S5 becomes a candidate ×{elections}");
-    assert!(history(&run).ends_with(&["S5 is isolated".to_owned(), folded]));
+    let retries = run.world().hosts()[4].node().term().0 - 2;
+    let folded = format!("S5 gets no majority, and tries again ×{retries}");
+    assert!(history(&run).ends_with(&["S5 becomes a candidate".to_owned(), folded]));
 
     let mut shorter = cluster("at 1s isolate 5", 2_000);
     run.seek_time(Time(2_000_000));
@@ -133,7 +130,26 @@ fn each_fault_and_repair_is_one_line() {
         ),
         ("backup 1", "Action: Back up the disk of S1"),
         ("heal", "The network heals"),
-        ("set all -> all loss 30%", "All links change: loss 30%"),
+        (
+            "set all -> all loss 30%",
+            "The network starts losing 30% of messages",
+        ),
+        (
+            "set all -> all loss 0% corrupt 0%",
+            "The network stops losing messages",
+        ),
+        (
+            "set 1 -> 2 latency 60ms;set 2 -> 1 latency 60ms",
+            "The network between S1 and S2 becomes slow",
+        ),
+        (
+            "set 1 -> 2 latency 1ms",
+            "The network from S1 to S2 changes: latency 1.0 ms",
+        ),
+        ("disk 4 latency 100ms", "S4 has a slow disk"),
+        ("disk 4 latency 1us", "S4 has a new disk latency"),
+        ("disk 3 4 ok", "Each of S3 and S4 has a healthy disk"),
+        ("switch pre-vote on", "PreVote is enabled"),
         ("snapshot 1", "S1 takes a snapshot"),
     ] {
         let before = history(&run).len();
@@ -142,6 +158,93 @@ fn each_fault_and_repair_is_one_line() {
         }
         assert_eq!(history(&run)[before..], [line]);
     }
+}
+
+/// Returns the actions of every button and choice that Explore offers for a few selections.
+fn offered_actions(world: &ScenarioWorld) -> Vec<Vec<Action>> {
+    let mut selections = vec![
+        Selection::Cluster,
+        Selection::Server(ServerId(2)),
+        Selection::Link(ServerId(2), ServerId(3)),
+    ];
+    selections.extend(
+        world
+            .in_flight_messages()
+            .map(|message| Selection::Message(message.id))
+            .take(1),
+    );
+
+    let mut offered = Vec::from(repairs(world).map(|repair| repair.actions));
+    offered.extend(
+        common_faults(world)
+            .into_iter()
+            .map(|button| button.actions),
+    );
+    for selection in selections {
+        offered.extend(
+            buttons(world, selection)
+                .into_iter()
+                .map(|button| button.actions),
+        );
+        let choices = pickers(world, selection)
+            .into_iter()
+            .flat_map(|picker| picker.choices);
+        offered.extend(choices.map(|choice| choice.actions));
+    }
+    // The panels for members and for upcoming events have these.
+    offered
+        .extend(["reconfigure 1 2 3", "timeout 2"].map(|line| vec![parse_action(line).unwrap()]));
+    offered
+}
+
+#[test]
+fn no_button_causes_a_line_with_raw_settings() {
+    for situation in [
+        "at 1s write x=1",
+        "members 1 3 4",
+        "members 1 3 4 learners 2",
+        "at 500ms wipe 2 3; then restart 2 3",
+        "at 1s disk 2 3 stuck; then clock 2 3 rate 25%; then slow 2 3 1ms; then pause 4 5",
+        "at 1s set all -> all loss 30% latency 60ms",
+        "at 1s set 2 -> 3 jitter 1s bandwidth 300; then clog 3 -> 4",
+        "rule one-vote off; option pre-vote on; option snapshots 5",
+    ] {
+        let start = cluster(situation, 1_000);
+        for actions in offered_actions(start.world()) {
+            let mut run = start.fork();
+            for action in actions {
+                run.act(Time(1_000_001), action);
+            }
+            for line in &history(&run)[history(&start).len()..] {
+                assert!(
+                    !line.contains("Action:") && !line.contains("changes:"),
+                    "{line}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_split_vote_is_reported_whoever_times_out_first() {
+    for next in 2..=5 {
+        let steps = format!("at 1s crash 1; then campaign 2 3 5; at 1100ms timeout {next}");
+        let run = cluster(&steps, 1_140);
+        let victory = format!("S{next} wins the election for term 3");
+        for candidate in [2, 3, 5] {
+            assert_story(&run, &[&format!("S{candidate} gets no majority"), &victory]);
+        }
+    }
+}
+
+#[test]
+fn a_candidate_whose_log_is_behind_is_reported_once() {
+    let steps =
+        "at 500ms crash 5; then write x=1; at 1s crash 1; at 1050ms restart 5; then timeout 5";
+    assert_story(
+        &cluster(steps, 1_100),
+        &["S5 is refused a vote: its log is behind ×3"],
+    );
 }
 
 #[test]
@@ -378,7 +481,12 @@ fn the_reason_is_the_missing_quorum_or_else_the_faults() {
         (
             "at 1s crash 1; then partition 2 3 | rest",
             "There is no leader.",
-            "S1 is down. S2 and S3 are partitioned from the rest.",
+            "No side has a majority, which takes three running voters.",
+        ),
+        (
+            "at 1s partition 1 2 | 3 4 | 5",
+            "S1 leads without a quorum.",
+            "No side has a majority, which takes three running voters.",
         ),
         (
             "at 1s disk 1 stuck; then crash 2; then slow 3 1ms; then submit write x=1",

@@ -8,14 +8,14 @@ use raftworks_view::app::sandbox::new_cluster;
 
 use crate::journal::{assert_never, assert_story};
 
-fn act(run: &mut Run, text: &str) {
+pub(crate) fn act(run: &mut Run, text: &str) {
     run.act(run.world().now(), parse_action(text).unwrap());
     if let Some(action) = confine_user(run.world()) {
         run.act(run.world().now(), action);
     }
 }
 
-fn press(run: &mut Run, client: usize) {
+pub(crate) fn press(run: &mut Run, client: usize) {
     let buttons = client_buttons(run.world());
     let UiCommand::Act(actions) = buttons[client % buttons.len()].write.clone() else {
         panic!("a client's button acts on the cluster");
@@ -25,12 +25,12 @@ fn press(run: &mut Run, client: usize) {
     }
 }
 
-fn wait(run: &mut Run, duration_ms: u64) {
+pub(crate) fn wait(run: &mut Run, duration_ms: u64) {
     run.seek_time(run.world().now().after_us(1_000 * duration_ms));
 }
 
 #[test]
-fn the_minority_write_waits_and_is_retried_after_healing() {
+fn the_minority_write_waits_and_is_lost_after_healing() {
     let mut run = new_cluster(5).run;
     act(&mut run, "partition leader follower | rest drop-in-flight");
     wait(&mut run, 1_000);
@@ -43,23 +43,16 @@ fn the_minority_write_waits_and_is_retried_after_healing() {
         &run,
         &[
             "Your write x = 4 is sent to S1",
-            "Your write x = 4 waits: S1 has no quorum",
+            "Your write x = 4 waits in S1’s log: no quorum",
             "Client 1’s write x = 5 succeeds",
         ],
     );
-    assert_never(&run, "tries again");
+    assert_never(&run, "tries again at");
     assert_eq!(next_write(run.world()).1, "6");
 
     act(&mut run, "heal");
     wait(&mut run, 2_000);
-    assert_story(
-        &run,
-        &[
-            "S1 reports your write x = 4 as overwritten",
-            "Your write x = 4 tries again",
-            "Your write x = 4 succeeds",
-        ],
-    );
+    assert_story(&run, &["Your write x = 4 is lost"]);
     assert_eq!(run.world().overwritten_entries().len(), 2);
 
     act(&mut run, "crash follower");
@@ -223,18 +216,21 @@ fn reported_fates_are_true() {
 
 #[test]
 fn a_write_from_before_the_partition_is_not_retried_on_the_other_side() {
-    for request in ["write x=4", "submit write x=4"] {
+    for (request, outcome) in [
+        ("write x=4", "S1 reports your write x = 4 as overwritten"),
+        ("submit write x=4", "Your write x = 4 is lost"),
+    ] {
         for delay_ms in [0, 5, 12] {
             let mut run = new_cluster(5).run;
             act(&mut run, request);
             wait(&mut run, delay_ms);
             act(&mut run, "isolate leader drop-in-flight");
             wait(&mut run, 3_000);
-            assert_never(&run, "tries again");
+            assert_never(&run, "tries again at");
 
             act(&mut run, "heal");
             wait(&mut run, 2_000);
-            assert_story(&run, &["S1 reports your write x = 4 as overwritten"]);
+            assert_story(&run, &[outcome]);
         }
     }
 }

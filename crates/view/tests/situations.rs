@@ -162,7 +162,7 @@ const CASES: &[Case] = &[
         "S2 leads without a quorum.",
         "S1 and S2 are partitioned from the rest. Two of five voters are available to S2. A \
          commit needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s partition 1 2 | rest",
@@ -170,15 +170,15 @@ const CASES: &[Case] = &[
         "S3 is the leader.",
         "S1 and S2 are partitioned from the rest. Three of five voters are available to S3. A \
          commit needs three. S2 still considers itself the leader of term 1.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
         1800,
         "S2 leads without a quorum.",
-        "The network is split into three partitions. Two of five voters are available to S2. \
-         A commit needs three.",
-        Some("Heal network"),
+        "The network is split into three partitions. No side has a majority, which takes three \
+         running voters.",
+        Some("Heal cut links"),
     ),
     (
         "servers 25; at 1s partition minority | rest",
@@ -186,7 +186,7 @@ const CASES: &[Case] = &[
         "S24 is the leader.",
         "Twelve servers are partitioned from the rest. 13 of 25 voters are available to S24. A \
          commit needs 13.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s cut followers -> leader",
@@ -194,14 +194,14 @@ const CASES: &[Case] = &[
         "S2 leads without a quorum.",
         "S1, S3, S4 and S5 cannot reach S2. One of five voters is available to S2. A commit \
          needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
         "S2 is the leader.",
         "S2 cannot reach S1. Four of five voters are available to S2. A commit needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s clog all -> all",
@@ -209,7 +209,7 @@ const CASES: &[Case] = &[
         "S2 leads without a quorum.",
         "Messages between all members are being held. One of five voters is available to S2. A \
          commit needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s cut all -> all; at 1s restore all -> 4; at 1s restore 4 -> all",
@@ -217,7 +217,7 @@ const CASES: &[Case] = &[
         "S2 leads without a quorum.",
         "Links between six pairs of servers are cut. Two of five voters are available to S2. A \
          commit needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
@@ -225,7 +225,7 @@ const CASES: &[Case] = &[
         "S2 is the leader.",
         "S2 and S3 cannot reach each other. Four of five voters are available to S2. A commit \
          needs three.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     // Voters behind slow links are not counted either way.
     (
@@ -233,7 +233,7 @@ const CASES: &[Case] = &[
         1001,
         "S2 is the leader.",
         "Links from S2 to S3 are slow.",
-        Some("Repair network"),
+        Some("Repair slow links"),
     ),
     // Disk faults. A slow state machine is a setting, and is not listed.
     (
@@ -361,7 +361,7 @@ const CASES: &[Case] = &[
         "S3 is the leader.",
         "S2 is isolated. Four of five voters are available to S3. A commit needs three. S2 \
          still considers itself the leader of term 1.",
-        Some("Heal network"),
+        Some("Heal cut links"),
     ),
     (
         "servers 5; at 1s crash 2",
@@ -438,7 +438,7 @@ fn the_repairs_undo_every_fault() {
     for (faults, expected) in [
         (
             "crash 1; pause 3; disk 4 full; cut 5 -> 2",
-            &["Restart S1", "Heal network", "Repair all faults"][..],
+            &["Restart S1", "Heal cut links", "Repair all faults"][..],
         ),
         ("wipe 3", &["Restart S3", "Repair readmit S3"]),
         ("disk 3 corrupt; crash 3", &["Repair S3", "Restart S3"]),
@@ -448,8 +448,8 @@ fn the_repairs_undo_every_fault() {
         ),
         ("disk 3 lying", &["Repair S3"]),
         ("clock 3 rate 50%", &["Repair S3"]),
-        ("set all -> all loss 5%", &["Repair network"]),
-        ("clog 1 -> 2", &["Heal network"]),
+        ("set all -> all loss 5%", &["Repair lossy links"]),
+        ("clog 1 -> 2", &["Heal cut links"]),
     ] {
         let mut run = run_of(
             &format!("servers 5\nat 1s {}", faults.replace("; ", "\nthen ")),

@@ -281,7 +281,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "presentation",
         RUN,
-        "key('f'); await there('.presenting .server')",
+        "key('f'); await there('.is-presenting .server')",
     ),
     view(
         "performance",

@@ -3,10 +3,12 @@
 use raftworks_sim::Action;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
+use raftworks_view::explain::narration::is_narrated;
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use super::StateStore;
+use crate::components::is_sandbox;
 use crate::platform;
 use crate::player::{Playback, Player, Position};
 use crate::tabs::{self, lazy, lazy_build, learn};
@@ -97,20 +99,39 @@ fn act(
     let drops_selection =
         matches!(actions[..], [Action::Drop(id)] if state.selection == Selection::Message(id));
 
-    // Acting normally leaves a paused run paused. If a chapter has invited this action, performing
-    // it also counts as pressing Next.
+    // If a chapter has invited this action, performing it also counts as pressing Next.
     let continues_chapter = player.read(|playback| playback.waits_for(&actions));
     player.act_all(actions);
     if continues_chapter {
         player.play();
+    } else if is_sandbox(player, state) && player.live().is_none() {
+        let reduced_motion = platform::prefers_reduced_motion();
+        player.update(|playback| playback.resume_after_action(reduced_motion));
     }
     dispatcher.dispatch(UiChange::ActionApplied);
 
     // Deselect the dropped message. It still exists if a challenge has refused the move.
-    if drops_selection && !player.with(|run, _| state.selection.exists_in(run.world())) {
-        dispatcher.dispatch(UiChange::Select(Selection::Nothing));
-        player.update(Playback::resume_after_selection);
+    let is_dropped =
+        drops_selection && !player.with(|run, _| state.selection.exists_in(run.world()));
+    if is_dropped || is_about_to_arrive(player, state.selection) {
+        change_ui(
+            player,
+            state,
+            dispatcher,
+            UiChange::Select(Selection::Nothing),
+        );
     }
+}
+
+/// Returns whether `selection` is a message that is moving again. Its panel would soon be empty.
+fn is_about_to_arrive(player: &Player, selection: Selection) -> bool {
+    let Selection::Message(id) = selection else {
+        return false;
+    };
+    player.with(|run, playhead| {
+        let message = run.world().in_flight_message(id);
+        playhead.playing && message.is_some_and(|message| message.held_at.is_none())
+    })
 }
 
 fn change_ui(
@@ -129,6 +150,9 @@ fn change_ui(
     let next = state.with_change(&change);
     if state.dialog.is_some() && next.dialog.is_none() {
         player.update(Playback::resume);
+    }
+    if next.selection != state.selection && !matches!(next.selection, Selection::Message(_)) {
+        player.update(Playback::resume_after_selection);
     }
     if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
         tabs::enter(player, next.tab);
@@ -151,6 +175,13 @@ fn open_in_explore(player: &Player) {
 
 /// Executes a playback command. Forward and Back take larger steps in a presentation.
 fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
+    let is_free_play = state.tab == Tab::Explore
+        && !playback.run().scenario().is_challenge()
+        && !is_narrated(playback.run());
+    if matches!(command, PlaybackCommand::First | PlaybackCommand::Latest) {
+        playback.stay_paused();
+    }
+
     match command {
         PlaybackCommand::Toggle => playback.toggle(),
         PlaybackCommand::Forward
@@ -165,7 +196,7 @@ fn execute_playback_command(playback: &mut Playback, state: &AppState, command: 
             }
         }
         PlaybackCommand::Forward => playback.step_by(1),
-        PlaybackCommand::Back if !state.is_presenting => playback.step_by(-1),
+        PlaybackCommand::Back if !state.is_presenting || is_free_play => playback.step_by(-1),
         PlaybackCommand::Back | PlaybackCommand::PreviousStep => {
             playback.previous_step();
         }

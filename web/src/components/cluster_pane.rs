@@ -7,6 +7,7 @@ use raftworks_view::app::figure::crash_or_restart;
 use raftworks_view::app::sandbox::setup_requests;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::selection::Selection;
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::bets_and_invitations::choose_server;
@@ -42,6 +43,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         setup_requests,
         is_figure: state.is_figure(),
         is_presentation: state.is_presenting,
+        pause_note: ui.is_sandbox().then_some(t!("drawing-paused")),
         ..props.highlights.as_deref().cloned().unwrap_or_default()
     };
     let options = use_memo(options, DisplayOptions::clone);

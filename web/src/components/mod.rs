@@ -59,12 +59,13 @@ impl UiContext {
 
     /// Returns whether the page shows Explore with all of its controls.
     pub fn is_sandbox(&self) -> bool {
-        let state = &self.state;
-        let is_restricted = state.is_presenting
-            || state.is_embed()
-            || self.player.shows_recording()
-            || self.player.is_challenge();
-        state.tab == Tab::Explore && !is_restricted
+        is_sandbox(&self.player, &self.state)
+    }
+
+    /// Returns whether presentation mode leaves only the caption beside the cluster. Explore keeps
+    /// its usual column instead.
+    pub fn shows_slides(&self) -> bool {
+        self.state.is_presenting && !self.is_sandbox()
     }
 
     /// Renders a part of the live cluster, if the player shows one.
@@ -99,4 +100,10 @@ impl UiContext {
         self.run
             .reform(|selection| UiCommand::Ui(UiChange::Select(selection)))
     }
+}
+
+/// Returns whether the page shows Explore with all of its controls.
+pub(crate) fn is_sandbox(player: &Player, state: &AppState) -> bool {
+    let is_restricted = state.is_embed() || player.shows_recording() || player.is_challenge();
+    state.tab == Tab::Explore && !is_restricted
 }

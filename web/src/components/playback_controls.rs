@@ -70,7 +70,7 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     }
 }
 
-/// Undo and Redo, each only while it is possible.
+/// Undo and Redo. Both keep their places, so that a second press never lands on the other.
 #[component]
 pub fn UndoButtons(ui: &UiContext) -> Html {
     let steps = use_player(&ui.player, |player, _, _| {
@@ -81,34 +81,40 @@ pub fn UndoButtons(ui: &UiContext) -> Html {
     });
 
     let [undo, redo] = &*steps;
-    let undo = undo.as_ref().map(|step| {
-        let title = t!("player-undo-step", step = step.label());
-        history_button(ui, "undo", t!("command-undo"), title, PlaybackCommand::Undo)
-    });
-    let redo = redo.as_ref().map(|step| {
-        let title = t!("player-redo-step", step = step.label());
-        history_button(ui, "redo", t!("command-redo"), title, PlaybackCommand::Redo)
-    });
-
-    html! { <div class="history">{ for undo.into_iter().chain(redo) }</div> }
+    let undo = undo
+        .as_ref()
+        .map(|step| t!("player-undo-step", step = step.label()));
+    let redo = redo
+        .as_ref()
+        .map(|step| t!("player-redo-step", step = step.label()));
+    html! {
+        <div class="history">
+            { history_button(ui, "undo", t!("command-undo"), undo, PlaybackCommand::Undo) }
+            { history_button(ui, "redo", t!("command-redo"), redo, PlaybackCommand::Redo) }
+        </div>
+    }
 }
 
+/// Renders Undo or Redo. `step` names what it would do, and `None` disables it.
 fn history_button(
     ui: &UiContext,
     name: &'static str,
     label: &'static str,
-    title: String,
+    step: Option<String>,
     command: PlaybackCommand,
 ) -> Html {
+    let is_enabled = step.is_some();
+    let title = step.unwrap_or_else(|| label.to_owned());
+    // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
     html! {
         <button
             type="button"
-            key={name}
             class={classes!("undo", name)}
             data-command={name}
             aria-label={title.clone()}
+            aria-disabled={(!is_enabled).then_some("true")}
             {title}
-            onclick={ui.run_on_click(UiCommand::Playback(command))}
+            onclick={is_enabled.then(|| ui.run_on_click(UiCommand::Playback(command)))}
         >
             { icon(Icon::Undo) }<span>{ label }</span>
         </button>

@@ -1,4 +1,4 @@
-//! The help dialog, which lists the keyboard shortcuts and shows a legend of the symbols.
+//! The help dialog, which shows a legend of the symbols and lists the keyboard shortcuts.
 
 use raftworks_view::app::commands::shortcuts;
 use raftworks_view::cluster::legend::{LegendEntry, legend};
@@ -8,11 +8,18 @@ use yew::prelude::*;
 use crate::build;
 use crate::components::UiContext;
 
-/// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
+/// Renders the help dialog: the legend, and the keyboard shortcuts from the command table.
 pub(super) fn help(ui: &UiContext) -> Html {
     let keys = ui.player.with(|run, _| shortcuts(run.world()));
     html! {
         <div class="help">
+            <h3>{ t!("legend-title") }</h3>
+            { for legend().into_iter().map(|(heading, entries)| html! {
+                <section key={heading}>
+                    <h4>{ heading }</h4>
+                    <ul class="legend">{ for entries.into_iter().map(legend_entry) }</ul>
+                </section>
+            }) }
             <h3>{ t!("help-keys-title") }</h3>
             <dl class="keys">
                 { for keys.into_iter().map(|(key, effect)| html! {
@@ -25,13 +32,6 @@ pub(super) fn help(ui: &UiContext) -> Html {
                     <div {key}><dt><kbd>{ key }</kbd></dt><dd>{ effect }</dd></div>
                 }) }
             </dl>
-            <h3>{ t!("legend-title") }</h3>
-            { for legend().into_iter().map(|(heading, entries)| html! {
-                <section key={heading}>
-                    <h4>{ heading }</h4>
-                    <ul class="legend">{ for entries.into_iter().map(legend_entry) }</ul>
-                </section>
-            }) }
         </div>
     }
 }

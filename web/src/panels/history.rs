@@ -46,7 +46,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
 
     let newest_before = |end: usize, count: usize| -> Vec<Line> {
         ui.player.with(|run, _| {
-            lines(run.journal(), end, setup_requests(run.scenario()))
+            lines(run, end, setup_requests(run.scenario()))
                 .take(count)
                 .collect()
         })
@@ -79,6 +79,22 @@ pub(crate) fn History(ui: &UiContext) -> Html {
     }
 }
 
+/// The last line before the playhead, for when the controls of a selection cover the list.
+#[component]
+pub(crate) fn NewestLine(ui: &UiContext) -> Html {
+    let newest = use_player(&ui.player, |_, run, _| {
+        let passed = run.journal().lines_before(run.moment());
+        lines(run, passed, setup_requests(run.scenario())).next()
+    });
+    html! {
+        <p class="newest-line">
+            if let Some(line) = &*newest {
+                { words(line) }{ " " }<span class="quiet">{ i18n::time(line.time.0) }</span>
+            }
+        </p>
+    }
+}
+
 fn row(ui: &UiContext, line: &Line, is_ahead: bool) -> Html {
     let player = ui.player.clone();
     let run = ui.run.clone();
@@ -106,7 +122,7 @@ fn words(line: &Line) -> Html {
         <span class={classes!(line.is_outcome.then_some("is-outcome"))} data-part="line">
             { &line.text }
             if line.count > 1 {
-                { format!(" ×{}", line.count) }
+                { format!(" ({})", t!("journal-repeated", count = line.count)) }
             }
         </span>
     }

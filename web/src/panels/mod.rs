@@ -24,7 +24,7 @@ pub(crate) mod virtual_list;
 pub(crate) use branch_menu::BranchMenu;
 use events::EventList;
 pub(crate) use faults::Faults;
-pub(crate) use history::History;
+pub(crate) use history::{History, NewestLine};
 pub(crate) use inspector::Inspector;
 use members::MembersForm;
 use operations::OperationsPanel;

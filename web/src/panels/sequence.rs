@@ -24,6 +24,7 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
     let (servers, clients) = *use_player(&ui.player, |_, run, _| {
         (run.server_lanes(), run.world().clients().len())
     });
+    let is_playing = *use_player(&ui.player, |_, _, playhead| playhead.playing);
 
     let lanes = servers + clients;
     let events = ui.player.with(|run, _| run.frontier());
@@ -53,6 +54,9 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
                 { diagram.surface(ui, t!("sequence-spoken", events, lanes)) }
             </div>
             <p class="diagram-hint quiet" data-part="diagram-hint">
+                if !is_playing && ui.is_sandbox() {
+                    <b>{ t!("drawing-paused") }</b>{ " · " }
+                }
                 { hint.as_deref().unwrap_or(t!("sequence-hint")) }
             </p>
         </section>
@@ -61,6 +65,14 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
 
 fn lane_name(ui: &UiContext, lane: usize, servers: usize) -> Html {
     let selection = Selection::from_lane(lane, servers);
+    let load = ui
+        .player
+        .with(|run, _| Some(run.world().load_client()?.id()));
+    let name = if load.is_some_and(|load| selection == Selection::Client(load.0)) {
+        t!("sequence-load").to_owned()
+    } else {
+        describe::lane(lane, servers)
+    };
     html! {
         <button
             type="button"
@@ -69,7 +81,7 @@ fn lane_name(ui: &UiContext, lane: usize, servers: usize) -> Html {
             aria-pressed={(ui.state.selection == selection).to_string()}
             onclick={ui.change_on_click(UiChange::Select(selection))}
         >
-            <b>{ describe::lane(lane, servers) }</b>
+            <b>{ name }</b>
         </button>
     }
 }

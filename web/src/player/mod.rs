@@ -132,7 +132,7 @@ impl Player {
     /// Starts playback that the user has not asked for. With reduced motion, pauses instead.
     pub fn autoplay(&self) {
         if platform::prefers_reduced_motion() {
-            self.pause();
+            self.update(Playback::idle);
         } else {
             self.play();
         }
@@ -146,11 +146,13 @@ impl Player {
     /// Seeks to the state after `moment` events.
     pub fn seek(&self, moment: u64) {
         self.update(|playback| playback.seek(Position::after(moment)));
+        self.update(Playback::stay_paused);
     }
 
     /// Seeks to a simulated time.
     pub fn seek_time(&self, time_us: u64) {
         self.update(|playback| playback.seek(Position::at(Time(time_us))));
+        self.update(Playback::stay_paused);
     }
 
     /// Pauses right after the event with this number.

@@ -17,7 +17,7 @@ use yew::prelude::*;
 use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
 use crate::panels::step_list;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 use crate::tabs::lazy::Failures;
 
 /// The function that builds the counterexample of a failed run. It is downloaded on first use.
@@ -180,7 +180,9 @@ pub(crate) fn use_failure(ui: &UiContext, analyzer: Option<Analyzer>) -> Failure
 #[hook]
 fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
     let player = player.clone();
-    let failure = failed_at.map(|event| (player.generation(), event));
+    // An action after the failure may fork a branch, which does not make the failure new.
+    let loads = player.read(|playback| playback.loads);
+    let failure = failed_at.map(|event| (loads, event));
     let last_tab = use_mut_ref(|| player.tab());
     use_effect_with((player.tab(), failure), move |(tab, failure)| {
         let previous_tab = last_tab.replace(*tab);
@@ -191,6 +193,7 @@ fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
             && let Some((_, event)) = *failure
         {
             player.pause_after_event(event);
+            player.update(Playback::idle);
         }
     });
 }

@@ -173,6 +173,13 @@ impl Page {
         }
     }
 
+    /// Seeks forward, to a time between two events.
+    pub(crate) async fn skip(&self, virtual_ms: u64) {
+        let now_us = self.state()["time_us"].as_u64().unwrap();
+        self.api(&format!("seekTime({})", now_us + 1_000 * virtual_ms + 1))
+            .await;
+    }
+
     /// Lets screen time pass until `condition` holds. Returns how long that took, in milliseconds.
     pub(crate) async fn advance_until(&self, mut condition: impl FnMut() -> bool) -> u32 {
         let mut elapsed_ms = 0;

@@ -1,7 +1,8 @@
-//! Finds the next moment at which a run visibly changes, for "Run to next change".
+//! Finds the next moment at which a run visibly changes, for "Run to next change", and the last
+//! one that follows from an action.
 
 use raftworks_core::{Index, Position, Role, Time};
-use raftworks_sim::Host;
+use raftworks_sim::{Client, Host};
 
 use crate::{GoalCondition, Run, ScenarioWorld, SetbackHit};
 
@@ -12,6 +13,10 @@ const MAX_EVENTS: u64 = 50_000;
 /// The most events to simulate in one search, times the number of servers. An event takes longer in
 /// a larger cluster, and the page is blocked meanwhile.
 const MAX_SEARCH_WORK: u64 = 250_000;
+
+/// The time within which an action has its outcome, in election timeouts. It allows for a split
+/// vote, followed by a client's timeout.
+const OUTCOME_TIMEOUTS: u64 = 6;
 
 /// The state whose changes are worth stopping at.
 #[derive(PartialEq)]
@@ -58,7 +63,7 @@ impl Run {
         // Goals are checked only at events, and the first event after the period may come much
         // later, so the search covers twice the period.
         let deadline = now.after_us(period_us.map_or(MAX_WAIT_US, |us| us.saturating_mul(2)));
-        let max_events = MAX_EVENTS.min(MAX_SEARCH_WORK / self.world().hosts().len() as u64);
+        let max_events = self.max_search_events();
 
         let state = |run: &Run| VisibleState::of(run.world(), period_us.is_some());
         let before = state(self);
@@ -70,6 +75,38 @@ impl Run {
             }
         }
         deadline
+    }
+
+    /// Returns the time by which an action at `now` has had its outcome: that of the last visible
+    /// change or new line of the journal within a few election timeouts. It is at least one
+    /// heartbeat interval away.
+    pub fn outcome_time(&self, now: Time) -> Time {
+        let settings = self.world().settings();
+        let deadline = now.after_us(OUTCOME_TIMEOUTS * settings.election_timeout.max_us);
+        let last_moment = self.moment() + self.max_search_events();
+
+        // Under load, the logs never stop changing.
+        let is_idle = !self.world().clients().iter().any(Client::is_generating);
+        let state = |run: &Run| {
+            let visible = is_idle.then(|| VisibleState::of(run.world(), false));
+            (run.journal().lines_before(run.moment()), visible)
+        };
+
+        let mut outcome = now.after_us(settings.heartbeat_us);
+        let mut before = state(self);
+        let mut ahead = self.fork();
+        while ahead.moment() < last_moment && ahead.next_event_by(deadline).is_some() {
+            let after = state(&ahead);
+            if after != before {
+                outcome = outcome.max(ahead.world().now());
+                before = after;
+            }
+        }
+        outcome
+    }
+
+    fn max_search_events(&self) -> u64 {
+        MAX_EVENTS.min(MAX_SEARCH_WORK / self.world().hosts().len() as u64)
     }
 
     /// Returns whether [`Run::next_change`] would let 200 ms pass without any change.

@@ -12,10 +12,12 @@ use raftworks_check::{
     Checks, CommitFault, Coverage, History, Linearizability, Property, Suspicion, Violation,
 };
 use raftworks_core::Time;
-use raftworks_sim::{Action, Event, World};
+use raftworks_sim::{Action, ClientId, Event, World};
 
 pub use self::challenge_progress::{ChallengeProgress, SetbackHit};
-use crate::significant::{OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents};
+use crate::significant::{
+    OverwrittenEntry, RequestStage, SideClients, SignificantEvent, SignificantEvents,
+};
 use crate::{Caption, Details, Invitation, Scenario, Schedule, Script, UpcomingStep};
 
 /// A [`World`] together with the [`Script`] that drives it and the [`Checks`] that watch it.
@@ -370,12 +372,20 @@ impl ScenarioWorld {
             .map_or(&[], |tracker| &tracker.latest)
     }
 
-    /// Returns the entries that have been overwritten since the last action. Only a run
-    /// [with an event index](crate::Run::with_event_index) records them.
+    /// Returns the entries that have been overwritten since the last action other than a read. Only
+    /// a run [with an event index](crate::Run::with_event_index) records them.
     pub fn overwritten_entries(&self) -> &[OverwrittenEntry] {
         self.significant
             .as_ref()
             .map_or(&[], |tracker| tracker.overwritten.entries())
+    }
+
+    /// Returns the fate of a [submitted](Action::Submit) write that has ended without a result or a
+    /// refusal: it is lost, applied or, if neither is known, abandoned. Only a run
+    /// [with an event index](crate::Run::with_event_index) records it.
+    pub fn fate(&self, client: ClientId, sequence: u64) -> Option<&RequestStage> {
+        let record = self.history().get_by_sequence(client, sequence)?;
+        self.significant.as_ref()?.requests.fate(record.number)
     }
 
     /// Returns the clients on the two sides of a partition, and their writes. Only a run

@@ -15,6 +15,7 @@
 //! assert!(matches!(latest.event, SignificantEvent::Elected { .. }));
 //! ```
 
+mod followed_command;
 mod journal;
 mod overwritten;
 mod side_clients;
@@ -50,6 +51,20 @@ pub enum SignificantEvent {
     },
     /// This server started an election.
     Campaigned(ServerId),
+    /// A candidate's election ended before it had the votes of a majority.
+    NoMajority {
+        /// The candidate.
+        candidate: ServerId,
+        /// Whether it timed out and campaigns again. Otherwise, it saw a higher term.
+        tries_again: bool,
+    },
+    /// A server refused a candidate whose log is less up to date than its own (§5.4.1).
+    LogBehind {
+        /// The candidate.
+        candidate: ServerId,
+        /// Whether the candidate asked only for a pre-vote.
+        is_pre_vote: bool,
+    },
     /// A server won an election.
     Elected {
         /// The winner.

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use raftworks_core::{Entry, Index, Note, ServerId};
 use raftworks_sim::host::host_index;
-use raftworks_sim::{Author, Command, EventKind, Host, World};
+use raftworks_sim::{Action, Author, Command, EventKind, Host, World};
 
 /// The number of entries at the end of each log that are remembered if they are overwritten.
 const TAIL_LENGTH: u64 = 16;
@@ -18,7 +18,7 @@ pub struct OverwrittenEntry {
     pub entry: Entry<Command>,
 }
 
-/// The entries that have been overwritten since the last action.
+/// The entries that have been overwritten since the last action other than a read.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OverwrittenEntries {
     /// At most one entry per server and index.
@@ -35,11 +35,14 @@ impl OverwrittenEntries {
     /// Records the latest event of `world`.
     pub(super) fn observe(&mut self, world: &World) {
         let event = world.event();
+        // A read is how the user checks that an overwritten write is gone.
         if let EventKind::Acted {
+            action,
             author: Author::User | Author::Scenario,
             skipped: None,
             ..
-        } = event.kind
+        } = &event.kind
+            && !is_read(action)
         {
             self.entries.clear();
         }
@@ -73,6 +76,13 @@ impl OverwrittenEntries {
             update_tail(host, tail);
         }
     }
+}
+
+fn is_read(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Read { .. } | Action::ReadOnce { .. } | Action::Submit { value: None, .. }
+    )
 }
 
 /// Makes `tail` a copy of the end of the log of `host`, copying only the entries that have changed.

@@ -2,7 +2,8 @@
 
 use raftworks_check::History;
 use raftworks_core::{
-    Configuration, Index, Note, Position, Role, ServerId, StepDownReason, TransferEnd, VoteRefusal,
+    Configuration, ElectionReason, Index, Note, Position, Role, ServerId, StepDownReason,
+    TransferEnd, VoteRefusal,
 };
 use raftworks_sim::host::host_index;
 use raftworks_sim::{
@@ -23,7 +24,7 @@ pub(crate) struct SignificantEvents {
     pub(crate) latest: Vec<SignificantEvent>,
     /// The pre-candidates that were refused in their current round because there is a leader.
     refused: Vec<ServerId>,
-    requests: UserRequests,
+    pub(crate) requests: UserRequests,
     pub(crate) overwritten: OverwrittenEntries,
     pub(crate) side_clients: SideClients,
     /// The state of each server, indexed like [`World::hosts`].
@@ -40,6 +41,8 @@ pub(crate) struct SignificantEvents {
 struct ServerState {
     is_up: bool,
     log_end: Position,
+    /// Whether it is a candidate that has the votes of at most half of the voters.
+    lacks_majority: bool,
 }
 
 impl SignificantEvents {
@@ -89,6 +92,7 @@ impl SignificantEvents {
             .extend(world.hosts().iter().map(|host| ServerState {
                 is_up: host.is_up(),
                 log_end: host.node().log().last(),
+                lacks_majority: lacks_majority(host.node()),
             }));
     }
 
@@ -186,8 +190,37 @@ impl SignificantEvents {
     }
 
     fn observe_election(&mut self, world: &World, server: ServerId, note: Note) {
+        let before = self.servers.get(host_index(server));
+        let lacked_majority = before.is_some_and(|before| before.lacks_majority);
+        let no_majority = |tries_again| SignificantEvent::NoMajority {
+            candidate: server,
+            tries_again,
+        };
+
         match note {
+            Note::ElectionStarted { reason, .. } | Note::PreElectionStarted { reason, .. }
+                if reason == ElectionReason::NoWinner && lacked_majority =>
+            {
+                self.push(no_majority(true));
+            }
             Note::ElectionStarted { .. } => self.push(SignificantEvent::Campaigned(server)),
+            // After a split vote, the first server to time out need not be one of the candidates.
+            Note::SteppedDown {
+                was: Role::Candidate,
+                reason: StepDownReason::HigherTerm { .. },
+            } if lacked_majority => self.push(no_majority(false)),
+            Note::VoteRefused {
+                candidate, reason, ..
+            }
+            | Note::PreVoteRefused {
+                candidate, reason, ..
+            } if is_behind(reason) => {
+                let is_pre_vote = matches!(note, Note::PreVoteRefused { .. });
+                self.push(SignificantEvent::LogBehind {
+                    candidate,
+                    is_pre_vote,
+                });
+            }
             Note::LeaderElected { term, .. } => {
                 self.refused.clear();
                 self.push(SignificantEvent::Elected {
@@ -352,6 +385,20 @@ impl SignificantEvents {
             self.push(SignificantEvent::Removed(removed));
         }
     }
+}
+
+/// With flexible quorums or in joint consensus, a candidate can also fail with a majority.
+fn lacks_majority(node: &SimNode) -> bool {
+    if node.role() != Role::Candidate || node.is_external() {
+        return false;
+    }
+    let votes = node.votes().filter(|&(_, is_granted)| is_granted).count();
+    2 * votes <= node.configuration().voters().len()
+}
+
+/// With a rule disabled, a server also refuses a log that is merely shorter.
+fn is_behind(refusal: VoteRefusal) -> bool {
+    matches!(refusal, VoteRefusal::LogBehind { candidate, voter } if candidate < voter)
 }
 
 /// Returns whether `successor` leads a later term than that of `predecessor`.

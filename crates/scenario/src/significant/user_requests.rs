@@ -4,20 +4,22 @@ use raftworks_check::history::OperationStatus;
 use raftworks_check::{History, OperationRecord};
 use raftworks_core::{Index, ServerId};
 use raftworks_sim::{
-    Action, Address, ClientId, CommandKind, CommandResult, Effect, EventKind, Invocation, Packet,
-    ResponseBody, World,
+    Action, Address, Client, ClientId, CommandKind, CommandResult, Effect, EventKind, Invocation,
+    Packet, ResponseBody, World,
 };
 
 use super::SignificantEvent;
+use super::followed_command::FollowedCommand;
 use crate::leadership::has_quorum;
 
-/// Maximum number of abandoned commands to follow.
-const MAX_ABANDONED: usize = 16;
+/// Maximum number of commands to follow. It is twice what two clients can have pending.
+const MAX_FOLLOWED: usize = 64;
 
 /// A step in the life of a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum RequestStage {
-    /// The client could not send it, because its side had no running leader.
+    /// The client could not send it, because its side had no running leader, or one that was
+    /// transferring leadership.
     Waiting,
     /// The client sent it to this server for the first time.
     Sent(ServerId),
@@ -38,17 +40,21 @@ pub enum RequestStage {
     /// The client received this result for a read. It misses a write that had been acknowledged
     /// before the read began.
     Stale(CommandResult),
-    /// The client stopped waiting, although no server had refused the request.
+    /// The client stopped waiting, although no server had refused the request. Its outcome is
+    /// unknown.
     Abandoned,
+    /// The client no longer waits for this submitted write, which was not committed and cannot be.
+    /// Only resending it, or breaking Raft's assumptions, can revive it.
+    Lost,
     /// A server has applied the command, but the client no longer waits for it.
     AppliedUnacknowledged,
 }
 
 /// The state needed to recognize each [`RequestStage`].
 #[derive(Clone, Debug, Default)]
-pub(super) struct UserRequests {
-    /// The operation numbers of the abandoned commands that may still be applied, oldest first.
-    abandoned: Vec<u64>,
+pub(crate) struct UserRequests {
+    /// The commands that have no result, oldest first.
+    followed: Vec<FollowedCommand>,
     /// The operation numbers of the requests that are waiting at a leader without a quorum.
     stalled: Vec<u64>,
 }
@@ -66,33 +72,111 @@ impl UserRequests {
             history,
             events,
         };
+        self.follow_pending(&reporter);
         reporter.observe_submission();
-        reporter.observe_response();
+        self.observe_response(&mut reporter);
         self.observe_effects(&mut reporter);
         self.observe_stalls(&mut reporter);
-        self.observe_abandoned(&mut reporter);
+        self.observe_fates(&mut reporter);
     }
 
-    /// Reports the abandoned commands that have been applied after all, and stops following them.
-    fn observe_abandoned(&mut self, reporter: &mut Reporter<'_>) {
-        let history = reporter.history;
-        for &number in &self.abandoned {
-            if let Some(record) = history.get(number)
-                && record.effect.is_some()
-            {
-                reporter.report(record, RequestStage::AppliedUnacknowledged);
+    /// Returns the fate of the submitted write with this operation number, if it has ended without
+    /// a result or a refusal.
+    pub(crate) fn fate(&self, number: u64) -> Option<&RequestStage> {
+        self.submitted(number)?.fate.as_ref()
+    }
+
+    fn submitted(&self, number: u64) -> Option<&FollowedCommand> {
+        self.followed
+            .iter()
+            .find(|command| command.number == number && command.is_submitted)
+    }
+
+    /// Starts following the commands that the last event has started.
+    fn follow_pending(&mut self, reporter: &Reporter<'_>) {
+        for client in manual_clients(reporter.world) {
+            for request in client.in_flight() {
+                if let Invocation::Command(command) = &request.invocation
+                    && let Some(record) = reporter.find(client.id(), command.sequence())
+                    && record.invoked.event == reporter.world.event().number
+                {
+                    let is_submitted = request.home().is_some();
+                    self.followed
+                        .push(FollowedCommand::new(record.number, is_submitted));
+                }
             }
         }
 
-        // A command that the history has evicted cannot be followed either.
-        self.abandoned.retain(|&number| {
-            history
-                .get(number)
-                .is_some_and(|record| record.effect.is_none())
+        if self.followed.len() > MAX_FOLLOWED
+            && let Some(oldest) = self
+                .followed
+                .iter()
+                .position(|command| command.fate.is_some())
+        {
+            self.followed.remove(oldest);
+        }
+    }
+
+    /// Reports what has become of the commands that have ended without a result.
+    fn observe_fates(&mut self, reporter: &mut Reporter<'_>) {
+        self.followed.retain_mut(|command| {
+            // A command that the history has evicted cannot be followed either.
+            let record = reporter.history.get(command.number);
+            let Some(record) = record.filter(|record| record.returned().is_none()) else {
+                return false;
+            };
+
+            let before = command.fate.clone();
+            command.observe(reporter.world, record);
+            let is_news = match command.fate {
+                // A lost write whose fate is open again has been resent, which has its own line.
+                Some(RequestStage::Abandoned) => command.is_submitted && before.is_none(),
+                _ => command.fate != before,
+            };
+            if is_news && let Some(fate) = &command.fate {
+                reporter.report(record, fate.clone());
+            }
+            true
         });
     }
 
-    fn observe_effects(&mut self, reporter: &mut Reporter<'_>) {
+    fn observe_response(&mut self, reporter: &mut Reporter<'_>) {
+        let event = reporter.world.event();
+        if let EventKind::Delivered {
+            message,
+            packet: Some(Packet::Response(response)),
+        } = &event.kind
+            && let (Address::Server(server), Address::Client(client)) = (message.from, message.to)
+            && let Some(record) = reporter.find(client, response.sequence)
+            && record.ended().is_none_or(|end| end.event == event.number)
+        {
+            // The fate of a submitted write says more than this response, which is about one copy.
+            let is_submitted = self.submitted(record.number).is_some();
+            if is_submitted && response.body == ResponseBody::Overwritten {
+                return;
+            }
+            let stage = response_stage(reporter.history, record, server, &response.body);
+            reporter.report(record, stage);
+
+            if record.ended().is_some() {
+                self.omit_fate(record.number);
+            } else if let Some(Address::Server(to)) = event.sent.first().map(|sent| sent.to) {
+                // A retry that a response triggers at once has no `Effect` of its own.
+                reporter.report(record, RequestStage::Retried(to));
+            }
+        }
+    }
+
+    /// Lets a response be the last line about a command, unless that is applied after all.
+    fn omit_fate(&mut self, number: u64) {
+        for command in &mut self.followed {
+            if command.number == number {
+                command.is_submitted = false;
+            }
+        }
+    }
+
+    fn observe_effects(&self, reporter: &mut Reporter<'_>) {
         let event = reporter.world.event();
         for effect in &event.effects {
             let (sequence, stage) = match *effect {
@@ -110,12 +194,12 @@ impl UserRequests {
                 continue;
             };
 
-            if stage == RequestStage::Abandoned {
-                self.follow(record);
-                // `observe_response` has already reported the refusal that made the client give up.
-                if matches!(event.kind, EventKind::Delivered { .. }) {
-                    continue;
-                }
+            // A refusal that made the client give up, and the fate of a submitted write, are
+            // reported instead.
+            let has_other_line = matches!(event.kind, EventKind::Delivered { .. })
+                || self.submitted(record.number).is_some();
+            if stage == RequestStage::Abandoned && has_other_line {
+                continue;
             }
             reporter.report(record, stage);
         }
@@ -126,11 +210,7 @@ impl UserRequests {
         let world = reporter.world;
         let mut stalled = Vec::new();
 
-        for client in world
-            .clients()
-            .iter()
-            .filter(|client| !client.is_generated())
-        {
+        for client in manual_clients(world) {
             for request in client.in_flight() {
                 let sequence = request.invocation.sequence();
                 if let Some(host) = world.host(request.target)
@@ -150,16 +230,13 @@ impl UserRequests {
 
         self.stalled = stalled;
     }
+}
 
-    /// Starts following an abandoned command, which may still be applied.
-    fn follow(&mut self, abandoned: &OperationRecord) {
-        if matches!(abandoned.invocation, Invocation::Command(_)) {
-            self.abandoned.push(abandoned.number);
-        }
-        if self.abandoned.len() > MAX_ABANDONED {
-            self.abandoned.remove(0);
-        }
-    }
+fn manual_clients(world: &World) -> impl Iterator<Item = &Client> {
+    world
+        .clients()
+        .iter()
+        .filter(|client| !client.is_generated())
 }
 
 /// The last event of a world, and the list to which its stages are added.
@@ -198,28 +275,6 @@ impl<'a> Reporter<'a> {
             && record.contacted.count() == 0
         {
             self.report(record, RequestStage::Waiting);
-        }
-    }
-
-    fn observe_response(&mut self) {
-        let event = self.world.event();
-        if let EventKind::Delivered {
-            message,
-            packet: Some(Packet::Response(response)),
-        } = &event.kind
-            && let (Address::Server(server), Address::Client(client)) = (message.from, message.to)
-            && let Some(record) = self.find(client, response.sequence)
-            && record.ended().is_none_or(|end| end.event == event.number)
-        {
-            let stage = response_stage(self.history, record, server, &response.body);
-            self.report(record, stage);
-
-            // A retry that a response triggers at once has no `Effect` of its own.
-            if record.ended().is_none()
-                && let Some(Address::Server(to)) = event.sent.first().map(|sent| sent.to)
-            {
-                self.report(record, RequestStage::Retried(to));
-            }
         }
     }
 }

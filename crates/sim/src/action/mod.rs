@@ -153,7 +153,8 @@ pub enum Action {
     },
     /// Resends the most recent request of the user's client.
     SendAgain {
-        /// The server to contact. Defaults to the one that the client believes is the leader.
+        /// The server to contact. Defaults to the leader of its side for a
+        /// [submitted](Action::Submit) request, or else to the one that the client believes leads.
         to: Option<Selector>,
     },
     /// Abandons the pending request of a manual client, leaving its outcome unknown.

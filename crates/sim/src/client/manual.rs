@@ -6,7 +6,9 @@ use raftworks_core::ServerId;
 
 use crate::action::Action;
 use crate::client::requests::{KeyOperation, build_invocation};
+use crate::client::routing::leader_near;
 use crate::client::{ClientDriver, MAX_QUEUED_WRITES, PendingOperation};
+use crate::host::Host;
 use crate::kv::{CommandKind, ReadMode};
 
 impl ClientDriver<'_> {
@@ -133,7 +135,12 @@ impl ClientDriver<'_> {
         let Some(request) = client.last_request.clone() else {
             return false;
         };
-        let to = to.unwrap_or(client.leader_hint);
+
+        // A routed request goes to the current leader of its side.
+        let leader = client
+            .last_home
+            .and_then(|home| leader_near(home, &self.network.sides(), self.hosts));
+        let to = to.or(leader.map(Host::id)).unwrap_or(client.leader_hint);
         self.resend_request(request, to);
         true
     }

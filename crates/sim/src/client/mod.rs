@@ -89,6 +89,10 @@ impl PendingOperation {
         self.wakes_at
     }
 
+    fn is_write(&self) -> bool {
+        written_value(&self.invocation).is_some()
+    }
+
     fn restart_timeout(&mut self, now: Time, timeout_us: u64) {
         if self.is_single_attempt {
             return;
@@ -133,6 +137,8 @@ pub struct Client {
     pub(crate) wakes_at: Option<Time>,
     /// Latest request that was sent while the client was not `automatic`, for resending it.
     pub(crate) last_request: Option<Request>,
+    /// The [home](PendingOperation::home) of `last_request`, if it was routed.
+    last_home: Option<ServerId>,
     /// Keys used by the client's automatic operations. A manual client has none.
     pub(crate) keys: Arc<[Arc<str>]>,
     /// Last known value of each of `keys`, used as the expected value in a compare-and-set. Empty
@@ -166,6 +172,7 @@ impl Client {
             next_operation_at: None,
             wakes_at: None,
             last_request: None,
+            last_home: None,
             known_values: vec![None; if uses_cas { keys.len() } else { 0 }],
             keys,
             completed: 0,

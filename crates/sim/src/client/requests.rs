@@ -177,6 +177,7 @@ impl ClientDriver<'_> {
         operation.restart_timeout(self.cx.now, settings.timeout_us);
 
         let attempt = operation.attempts;
+        let home = operation.home();
         let request = Request {
             client: client.id,
             invocation: operation.invocation.clone(),
@@ -184,6 +185,7 @@ impl ClientDriver<'_> {
         client.update_wake_time();
         if !client.automatic {
             client.last_request = Some(request.clone());
+            client.last_home = home;
         }
 
         let sequence = request.invocation.sequence();

@@ -294,7 +294,7 @@ impl World {
         for (index, client) in self.clients.iter_mut().enumerate() {
             if client.needs_routing() {
                 self.needs_routing = true;
-                client.plan_routed_attempts(&sides, &self.hosts, self.cx.now);
+                client.plan_routed_attempts(&sides, &self.hosts, &self.network, self.cx.now);
                 self.timers.refresh_client(index, client);
             }
         }

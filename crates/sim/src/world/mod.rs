@@ -329,7 +329,8 @@ impl World {
         self.load_client().is_some_and(Client::is_generating)
     }
 
-    fn load_client(&self) -> Option<&Client> {
+    /// Returns the client of the steady load, if that has ever been switched on.
+    pub fn load_client(&self) -> Option<&Client> {
         // Skip the user's client and those in the settings, which leaves those that actions added.
         let added = &self.clients[1 + self.cx.settings.clients.len()..];
         added.iter().find(|client| client.is_generated())

@@ -144,6 +144,7 @@ status-running =
        *[other] { $running } of { $voters } voters are running.
     }
 status-election-needs = An election needs { $needed }.
+status-no-majority-side = No side has a majority, which takes { $needed } running voters.
 status-joint = The cluster is in joint consensus. Every decision needs a quorum among { $old } and another among { $new }.
 status-change-uncommitted = S{ $leader } has not committed the membership change in entry { $index }.
 status-learners =
@@ -165,6 +166,10 @@ journal-restart =
         [one] { $servers } restarts
        *[other] { $servers } restart
     }
+journal-no-majority = S{ $candidate } gets no majority
+    .again = S{ $candidate } gets no majority, and tries again
+journal-log-behind = S{ $candidate } is refused a vote: its log is behind
+    .pre-vote = S{ $candidate } is refused a pre-vote: its log is behind
 journal-elected = S{ $leader } wins the election for term { $term }
 journal-deposed = S{ $leader } sees S{ $from }’s higher term, steps down
 journal-pre-vote = S{ $server } wins no pre-vote: S{ $leader } keeps term { $term }
@@ -189,8 +194,10 @@ request-compare-and-set = compare-and-set of { $key } to { $value }
 request-yours = your { $request }
 request-of-client = client { $client }’s { $request }
 request-waiting = { $request } waits for a leader
+    .write = { $request } waits for a leader, in no log yet
 request-sent = { $request } is sent to S{ $server }
 request-no-quorum = { $request } waits: S{ $server } has no quorum
+    .write = { $request } waits in S{ $server }’s log: no quorum
 request-retried = { $request } tries again at S{ $server }
 request-not-leader = S{ $server } refuses { $request }: not the leader
 request-refused = S{ $server } refuses { $request }
@@ -202,6 +209,8 @@ request-stale = { $result }, which is stale
 request-mismatch = { $request } does not match
 request-expired = { $request } gets a response without a result
 request-abandoned = { $request } is abandoned
+    .write = { $request } is abandoned: its outcome is unknown
+request-lost = { $request } is lost: it was never committed
 request-unacknowledged = { $request } is applied, but not acknowledged
 
 ## The end of a leadership
@@ -227,14 +236,6 @@ health-behind =
 
 ## Report on the last action
 
-report-line-downtime =
-    { $count ->
-        [one] No working leader for { $duration }.
-       *[other] No working leader for { $duration } in total.
-    }
-report-line-wait = A request waited { $duration }.
-report-line-action = Your last action: { $action }.
-report-line-ongoing = No working leader for { $duration } so far.
 report-title = After “{ $action }”
 report-and-others = { $action }, among other actions
 report-downtime = Time without a working leader

@@ -2,6 +2,7 @@
 
 sequence-name = Sequence diagram
 sequence-hint = Time runs left to right. Click an arrow to jump to it. Drag to pan; Ctrl + scroll to zoom.
+sequence-load = steady load
 sequence-leads = leader, term { $term }
 sequence-folded = { $count ->
     [one] 1 heartbeat

@@ -209,8 +209,7 @@ pub struct AppState {
     pub pending_lab_query: Option<Rc<str>>,
     /// The number of the event whose causes are on display.
     pub explained_event: Option<u64>,
-    /// Whether presentation mode is on. It shows only the cluster view, the caption and the
-    /// timeline.
+    /// Whether presentation mode is on. It hides the header, and enlarges the text and the cluster.
     pub is_presenting: bool,
     /// The layout, if the player is embedded in another page.
     pub embedding: Option<Embedding>,
@@ -254,7 +253,7 @@ pub enum UiChange {
     ShowRecording(bool),
     /// Toggles presentation mode.
     TogglePresentation,
-    /// Dismisses the topmost dialog, mode, panel or selection, as the Escape key does.
+    /// Dismisses the topmost dialog, panel, selection or mode, as the Escape key does.
     Back,
 }
 
@@ -425,20 +424,21 @@ impl AppState {
 
     /// Dismisses only the topmost layer of the user interface.
     fn go_back(&mut self) {
+        // A recording always shows one of its panels.
+        let has_panel = self.panel.is_some() && !self.is_recording;
         if self.dialog.is_some() {
             self.dialog = None;
         } else if self.partition_side.is_some() {
             self.partition_side = None;
-        } else if self.is_presenting {
-            self.is_presenting = false;
         } else if self.explained_event.is_some() {
             self.explained_event = None;
-        } else {
-            // A recording always shows one of its panels.
-            if !self.is_recording {
-                self.panel = None;
-            }
+        } else if has_panel {
+            self.panel = None;
             self.selection = Selection::Nothing;
+        } else if self.selection != Selection::Nothing {
+            self.selection = Selection::Nothing;
+        } else {
+            self.is_presenting = false;
         }
     }
 }

@@ -178,13 +178,23 @@ pub(super) fn clock(layout: &Layout, time_us: u64) -> SvgPart {
     SvgPart::decorative("clock", "virtual-time", drawing)
 }
 
-/// Says beside the clock what the picture leaves out: a wait, repeated elections, or a label that
-/// has no room in its row.
+/// Says beside the clock what the picture does not show: a pause, a wait, repeated elections, or a
+/// label that has no room in its row.
 pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
     let mut line = clock_line(cx.layout);
     let clock_width = 0.62 * line.size * i18n::time(cx.pacer.now().0).len() as f64;
     line.at.x += clock_width;
     line.max_width -= clock_width;
+
+    let mut drawing = Drawing::default();
+    if let Some(note) = cx.options.pause_note
+        && !cx.viewport.is_playing
+    {
+        line.draw(&mut drawing, "value", note);
+        let width = text::width(note, line.size) + line.size;
+        line.at.x += width;
+        line.max_width -= width;
+    }
 
     let count = cx.pacer.failed_elections();
     let choices = match cx.pacer.labels().last() {
@@ -196,7 +206,6 @@ pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
         _ => Vec::new(),
     };
 
-    let mut drawing = Drawing::default();
     if let Some(words) = choices.iter().find(|words| line.fits(words)) {
         let width = text::width(words, line.size).min(line.max_width);
         let end = line.at.offset(line.max_width, 0.0);

@@ -79,6 +79,8 @@ pub struct DisplayOptions {
     pub is_figure: bool,
     /// Whether to draw for presentation mode, to be legible from a distance.
     pub is_presentation: bool,
+    /// The word beside the clock while playback is paused, if that needs saying.
+    pub pause_note: Option<&'static str>,
 }
 
 /// A message that led to a violation, drawn as an arrow between two servers.

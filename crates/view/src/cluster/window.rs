@@ -63,6 +63,17 @@ impl LogWindow {
             self.max_first = self.max_first.max(next.saturating_sub(self.columns - 1));
         }
 
+        // Struck-out entries can reach beyond the end of every log. Show as many as fit.
+        let overwritten = cx.world.overwritten_entries().iter();
+        let indexes = overwritten.map(|removed| removed.entry.index.0);
+        if let (Some(first), Some(last)) = (indexes.clone().min(), indexes.max())
+            && self.has_indexes
+        {
+            self.max_first = self
+                .max_first
+                .max(last.saturating_sub(self.columns - 1).min(first));
+        }
+
         // If the logs fit, there is nothing to scroll.
         if self.max_first <= 1 {
             self.is_pinned = false;

@@ -33,7 +33,7 @@ pub fn repairs(world: &ScenarioWorld) -> [Repair; 3] {
     let faults = undoable_faults(world);
     let restart = restart_button(&faults);
     let heal = heal_button(world);
-    let all = repair_button(&faults, &heal, &restart);
+    let all = repair_button(world, &faults, &heal, &restart);
     [restart, heal, all]
 }
 
@@ -56,7 +56,7 @@ fn undoable_faults(world: &ScenarioWorld) -> Vec<UndoableFault> {
 }
 
 fn restart_button(faults: &[UndoableFault]) -> Repair {
-    let disabled = Repair::disabled("restart", t!("command-restart"));
+    let disabled = Repair::disabled("restart", t!("command-restart"), t!("repair-any-servers"));
     for UndoableFault { fault, actions } in faults {
         if let ActiveFault::Servers(ServerFault::Down, servers) = fault {
             return Repair {
@@ -70,7 +70,7 @@ fn restart_button(faults: &[UndoableFault]) -> Repair {
 }
 
 fn heal_button(world: &ScenarioWorld) -> Repair {
-    let disabled = Repair::disabled("heal", t!("command-reconnect"));
+    let disabled = Repair::disabled("heal", t!("command-reconnect"), t!("repair-cut-links"));
 
     // The active faults omit the links of non-members, but the picture shows them.
     let is_interrupted = world
@@ -81,7 +81,6 @@ fn heal_button(world: &ScenarioWorld) -> Repair {
     }
 
     Repair {
-        object: t!("repair-network").to_owned(),
         actions: vec![Action::Heal],
         ..disabled
     }
@@ -89,25 +88,34 @@ fn heal_button(world: &ScenarioWorld) -> Repair {
 
 /// Returns the button that undoes the faults without a button of their own, and then does what
 /// `heal` and `restart` do.
-fn repair_button(faults: &[UndoableFault], heal: &Repair, restart: &Repair) -> Repair {
+fn repair_button(
+    world: &ScenarioWorld,
+    faults: &[UndoableFault],
+    heal: &Repair,
+    restart: &Repair,
+) -> Repair {
     let others: Vec<&UndoableFault> = faults
         .iter()
         .filter(|undoable| !has_own_button(&undoable.fault))
         .collect();
-    let heals_or_restarts = !heal.actions.is_empty() || !restart.actions.is_empty();
-    let object = match others[..] {
-        [] if !heals_or_restarts => String::new(),
-        [only] if !heals_or_restarts => remedy(&only.fault),
-        _ => t!("repair-all").to_owned(),
-    };
 
     let mut actions = Vec::new();
-    for other in others {
+    for other in &others {
         actions.extend_from_slice(&other.actions);
     }
     actions.extend_from_slice(&heal.actions);
     // Servers restart last, once their disks work again.
     actions.extend_from_slice(&restart.actions);
+
+    // A wiped server must restart before the leader can readmit it, which takes a second press.
+    let heals_or_restarts = !heal.actions.is_empty() || !restart.actions.is_empty();
+    let object = match others[..] {
+        [only] if !heals_or_restarts => remedy(&only.fault),
+        _ if !actions.is_empty() && needs_second_press(world, &actions) => {
+            t!("repair-first-step").to_owned()
+        }
+        _ => t!("repair-all").to_owned(),
+    };
 
     Repair {
         key: "repair",
@@ -115,6 +123,16 @@ fn repair_button(faults: &[UndoableFault], heal: &Repair, restart: &Repair) -> R
         object,
         actions,
     }
+}
+
+fn needs_second_press(world: &ScenarioWorld, actions: &[Action]) -> bool {
+    let mut trial = world.clone();
+    for action in actions {
+        trial.act(world.now(), action.clone());
+    }
+    active_faults(&trial)
+        .iter()
+        .any(|fault| undo(&trial, fault).is_some())
 }
 
 fn has_own_button(fault: &ActiveFault) -> bool {
@@ -126,11 +144,11 @@ fn has_own_button(fault: &ActiveFault) -> bool {
 }
 
 impl Repair {
-    fn disabled(key: &'static str, verb: &'static str) -> Repair {
+    fn disabled(key: &'static str, verb: &'static str, object: &str) -> Repair {
         Repair {
             key,
             verb,
-            object: String::new(),
+            object: object.to_owned(),
             actions: Vec::new(),
         }
     }
@@ -145,7 +163,10 @@ fn remedy(fault: &ActiveFault) -> String {
             (ServerFault::Removed, [server]) => t!("repair-stop", server),
             _ => names(servers),
         },
-        ActiveFault::Links(..) => t!("repair-network").to_owned(),
+        ActiveFault::Links(LinkFault::Lossy | LinkFault::Dropping, _) => {
+            t!("repair-lossy-links").to_owned()
+        }
+        ActiveFault::Links(..) => t!("repair-slow-links").to_owned(),
         ActiveFault::RulesDisabled(_) | ActiveFault::Attack => t!("repair-all").to_owned(),
     }
 }

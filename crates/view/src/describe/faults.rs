@@ -133,7 +133,7 @@ pub(super) fn link_change(change: &LinkChange) -> String {
     join(parts.into_iter().flatten(), ", ")
 }
 
-fn delay(delay: DelayDistribution) -> String {
+pub(super) fn delay(delay: DelayDistribution) -> String {
     let min = duration(delay.min_us);
     let max = duration(delay.max_us);
     match delay.shape {

@@ -1,15 +1,19 @@
 //! Reports an action as something that has happened ("S3 crashes."), rather than as an instruction.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, Fault, MemberChange, Selector, ServerId};
+use raftworks_sim::notation::Percent;
+use raftworks_sim::{
+    Action, ClusterSettings, Fault, LinkChange, MemberChange, Rule, Selector, ServerId,
+    ServerOverride, Setting,
+};
 
 use super::actions::{action_sentence, partition_sides};
-use super::faults::link_change;
+use super::faults::{delay, link_change};
 use super::names::message;
 use super::sentence::sentence;
 use super::words::fault_label;
-use super::{Sentence, servers};
-use crate::i18n::join;
+use super::{LabelKind, Sentence, servers};
+use crate::i18n::{duration, join};
 use crate::{about_servers, t};
 
 /// Reports a common fault or repair as an event. Among the steps of a story, the action's own
@@ -40,11 +44,12 @@ pub(super) fn common_fault_sentence(action: &Action, groups: &[Vec<ServerId>]) -
 }
 
 /// Reports an action that has had an effect, for the history. `is_two_way` is set for an action on
-/// links whose opposite direction has changed too.
+/// links whose opposite direction has changed too. `normal` has the latencies without faults.
 pub(crate) fn performed_action(
     action: &Action,
     groups: &[Vec<ServerId>],
     is_two_way: bool,
+    normal: &ClusterSettings,
 ) -> String {
     let [is_first_all, is_second_all] = action
         .selectors()
@@ -60,9 +65,25 @@ pub(crate) fn performed_action(
     let second = target_name(1, is_second_all);
 
     let is_one_server = groups.first().is_some_and(|group| group.len() == 1) && !is_first_all;
-    if is_one_server && let Some((_, label)) = fault_label(action) {
-        return format!("{first} {label}");
+    match fault_label(action, normal) {
+        Some((_, label)) if is_one_server => return format!("{first} {label}"),
+        // A repair holds for all of its targets, whereas a fault may spare some.
+        Some((LabelKind::Recovery, label)) if is_first_all => return t!("happened-to-all", label),
+        Some((LabelKind::Recovery, label)) => {
+            return t!("happened-to-each", servers = first, label);
+        }
+        _ => {}
     }
+
+    let network = if is_first_all && is_second_all {
+        t!("happened-network").to_owned()
+    } else if first == second {
+        t!("happened-network.among", servers = first)
+    } else if is_two_way {
+        t!("happened-network.between", first, second)
+    } else {
+        t!("happened-network.from", first, second)
+    };
 
     let is_every_link_of_one = is_two_way && is_one_server && is_second_all;
     match action {
@@ -76,29 +97,25 @@ pub(crate) fn performed_action(
         Action::Restore { .. } if is_two_way => {
             t!("happened-restore-both", from = first, to = second)
         }
-        Action::SetLink { change, .. } if is_first_all && is_second_all => {
-            t!("happened-set-all-links", change = link_change(change))
-        }
-        Action::SetLink { change, .. } => {
-            let route = if is_two_way {
-                t!("action-route-between", one = first, other = second)
-            } else {
-                t!("action-route-from", from = first, to = second)
-            };
-            t!("happened-set-links", route, change = link_change(change))
-        }
+        Action::SetLink { change, .. } => format!("{network} {}", link_effect(change, normal)),
+        Action::Fault(Fault::Unclog { .. }) => t!("happened-unclog", network),
         Action::Drop(id) => t!("happened-drop", message = message(*id)),
         Action::Hold(id) => t!("happened-hold", message = message(*id)),
         Action::Release(id) => t!("happened-release", message = message(*id)),
         Action::Duplicate(id) => t!("happened-duplicate", message = message(*id)),
         Action::Fault(Fault::Delay(id, _)) => t!("happened-delay", message = message(*id)),
+        Action::Fault(Fault::Deliver(id)) => t!("happened-deliver", message = message(*id)),
+        Action::TimeOut(_) if is_one_server => t!("happened-time-out", servers = first),
         Action::Readmit(_) if is_one_server => t!("happened-readmit", servers = first),
-        Action::Change {
-            change: MemberChange::Remove(_),
-            ..
-        } => t!("happened-remove", servers = first),
+        Action::Readmit(_) => t!("happened-readmit.several", servers = first),
+        Action::Change { change, .. } => match change {
+            MemberChange::Remove(_) => t!("happened-remove", servers = first),
+            MemberChange::AddLearner(_) => t!("happened-change.learner", servers = first),
+            MemberChange::AddVoter(_) => t!("happened-change.voter", servers = first),
+            _ => t!("happened-change").to_owned(),
+        },
         Action::Transfer { .. } if is_one_server => t!("happened-transfer", servers = first),
-        Action::Switch(setting) => t!("happened-switch", setting),
+        Action::Switch(setting) => setting_change(*setting),
         Action::Partition(..) if groups.len() > 1 => {
             let side = |group: &Vec<ServerId>| join(group.iter().map(|id| format!("S{id}")), " ");
             t!(
@@ -113,6 +130,65 @@ pub(crate) fn performed_action(
                 action = action_sentence(action, groups, None).text
             ),
         },
+    }
+}
+
+/// Says what `change` does to the network, as in "stops losing messages". A change that no button
+/// makes is listed as it is.
+fn link_effect(change: &LinkChange, normal: &ClusterSettings) -> String {
+    let listed = t!("happened-link", change = link_change(change));
+    let speed = match change.latency {
+        None => None,
+        Some(latency) if latency == normal.link.latency => Some(t!("happened-link.normal")),
+        Some(latency) if latency.min_us > normal.link.latency.max_us => {
+            Some(t!("happened-link.slow"))
+        }
+        Some(_) => return listed,
+    };
+    let loss = change.loss_ppm.map(|ppm| match ppm {
+        0 => t!("happened-link.lossless").to_owned(),
+        _ => t!("happened-link.lossy", share = Percent(ppm)),
+    });
+
+    // Buttons only ever reset the other settings.
+    let adds_other_fault = change.duplicate_ppm > Some(0)
+        || change.corrupt_ppm > Some(0)
+        || change.jitter_us > Some(0)
+        || change.stragglers.is_some_and(|(ppm, _)| ppm > 0)
+        || change.bandwidth > Some(0)
+        || change.capacity > Some(0);
+    match (speed, loss) {
+        _ if adds_other_fault => listed,
+        (Some(speed), Some(loss)) => t!("happened-link.both", speed, loss),
+        (Some(speed), None) => speed.to_owned(),
+        (None, Some(loss)) => loss,
+        (None, None) => t!("happened-link.repaired").to_owned(),
+    }
+}
+
+fn setting_change(setting: Setting) -> String {
+    let switched = |name: &str, is_on: bool| {
+        if is_on {
+            t!("happened-switch.on", name)
+        } else {
+            t!("happened-switch.off", name)
+        }
+    };
+    match setting {
+        Setting::PreVote(is_on) => switched("PreVote", is_on),
+        Setting::CheckQuorum(is_on) => switched("CheckQuorum", is_on),
+        Setting::Lease(drift) => switched(t!("happened-switch.lease"), drift.is_some()),
+        Setting::Snapshots(every) => switched(t!("happened-switch.snapshots"), every.is_some()),
+        Setting::Rule(rule, is_on) => {
+            switched(&t!("happened-switch.rule", rule = rule.name()), is_on)
+        }
+        Setting::Override(server, ServerOverride::Rule(rule, is_on)) => {
+            let rule = Rule::Raft(rule).name();
+            switched(&t!("happened-switch.server-rule", server, rule), is_on)
+        }
+        Setting::ElectionTimeout(range) => t!("happened-switch.timeout", value = delay(range)),
+        Setting::Heartbeat(us) => t!("happened-switch.heartbeat", value = duration(us)),
+        _ => t!("happened-switch", setting),
     }
 }
 

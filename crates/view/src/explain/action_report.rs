@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, Wait};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction, Scenario};
-use raftworks_sim::{Action, Event, EventKind, Fault, ServerId, Time};
+use raftworks_sim::{Action, Event, EventKind, ServerId, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -56,63 +56,6 @@ impl LastAction {
 pub fn action_report(reporter: &ActionReporter, run: &Run, now: Time) -> Option<InfoCard> {
     let (title, report) = measure(reporter, run, now)?;
     Some(report_card(&title, &report))
-}
-
-/// Returns the main findings of [`action_report`] as one line, if there are any. Otherwise,
-/// confirms a snapshot or a delay, which leave the cluster's status unchanged.
-pub fn report_line(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
-    main_finding(reporter, run, now).or_else(|| confirmation(run))
-}
-
-fn confirmation(run: &Run) -> Option<String> {
-    let last = run
-        .actions()
-        .iter()
-        .rfind(|action| action.number < run.moment())?;
-    if !matches!(
-        last.action,
-        Action::Snapshot(_) | Action::Fault(Fault::Delay(..))
-    ) {
-        return None;
-    }
-
-    Some(t!(
-        "report-line-action",
-        action = action_title(std::slice::from_ref(&last.action))
-    ))
-}
-
-fn main_finding(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
-    let (_, report) = measure(reporter, run, now)?;
-    let outages = outage_sentence(&report);
-    let Some(wait) = report.requests.longest_wait else {
-        return outages;
-    };
-
-    let waited = t!("report-line-wait", duration = wait_text(wait));
-    if let Some(outages) = outages {
-        return Some(outages + " " + &waited);
-    }
-    // Every request waits a little. Only the full report has room for that.
-    if wait.length_us < run.world().settings().election_timeout.min_us {
-        return None;
-    }
-    Some(waited)
-}
-
-fn outage_sentence(report: &ImpactReport) -> Option<String> {
-    if let Some(outage) = report.ongoing_outage() {
-        let duration = duration(outage.length_us(report.until));
-        return Some(t!("report-line-ongoing", duration));
-    }
-    if report.outages.is_empty() {
-        return None;
-    }
-    Some(t!(
-        "report-line-downtime",
-        count = report.outages.len(),
-        duration = duration(report.downtime_us())
-    ))
 }
 
 /// Returns the name of the last action, and what was measured since.
@@ -278,13 +221,16 @@ mod tests {
     /// Position of the downtime among a card's fields. The longest wait follows if there is one,
     /// and the comparison of the replicas comes last.
     const DOWNTIME: usize = 0;
+    const WAIT: usize = 1;
 
     fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
         super::action_report(reporter, run, run.world().now())
     }
 
-    fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
-        super::report_line(reporter, run, run.world().now())
+    /// Returns the values of the report's fields at `now`.
+    fn values_at(run: &Run, now: Time) -> Vec<String> {
+        let card = super::action_report(&ActionReporter::default(), run, now).unwrap();
+        card.fields.into_iter().map(|field| field.value).collect()
     }
 
     #[test]
@@ -301,25 +247,12 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_is_confirmed_at_once() {
-        let mut run = run_of("servers 3\n", 1_000_000);
-        run.act(Time(1_000_000), parse_action("snapshot 2").unwrap());
-        let line = report_line(&ActionReporter::default(), &run).unwrap();
-        assert_eq!(
-            line,
-            "Your last action: Take a snapshot on S2 and compact the log."
-        );
-    }
-
-    #[test]
     fn outage_in_progress_lasts_until_the_playhead_even_without_events() {
         let reporter = ActionReporter::default();
         let mut run = run_of("servers 3\n", 1_000_000);
         run.act(Time(1_000_000), parse_action("crash all").unwrap());
         let now = Time(2_800_000);
         run.seek_time(now);
-        let line = super::report_line(&reporter, &run, now).unwrap();
-        assert_eq!(line, "No working leader for 1.800 s so far.");
         let fields = super::action_report(&reporter, &run, now).unwrap().fields;
         assert_eq!(fields[DOWNTIME].value, "1.800 s so far");
         assert_eq!(
@@ -336,11 +269,10 @@ mod tests {
             run.act(Time(662_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(1_295_000));
-        let line = super::report_line(&reporter, &run, Time(1_295_000)).unwrap();
-        assert_eq!(line, "A request waited at least 633 ms.");
+        assert_eq!(values_at(&run, Time(1_295_000))[WAIT], "at least 633 ms");
         run.seek_time(Time(3_000_000));
-        let line = report_line(&reporter, &run).unwrap();
-        assert!(line.starts_with("A request waited 8"), "{line}");
+        let values = values_at(&run, run.world().now());
+        assert!(values[WAIT].starts_with('8'), "{values:?}");
         assert_eq!(
             action_report(&reporter, &run).unwrap().fields[DOWNTIME].value,
             "none"
@@ -351,7 +283,6 @@ mod tests {
             run.act(Time(3_000_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(4_000_000));
-        assert_eq!(report_line(&reporter, &run), None);
         let wait = &action_report(&reporter, &run).unwrap().fields[1];
         assert!(wait.value.ends_with(" ms"), "{wait:?}");
     }
@@ -366,7 +297,6 @@ mod tests {
             action_report(&reporter, &run).unwrap().fields[DOWNTIME].value,
             "none"
         );
-        assert_eq!(report_line(&reporter, &run), None);
     }
 
     #[test]
@@ -446,10 +376,10 @@ mod tests {
         let mut run = run_of(text, 4_000_000);
         run.act(Time(4_000_000), parse_action("disk 1 ok").unwrap());
         run.seek_time(Time(6_000_000));
-        let line = report_line(&ActionReporter::default(), &run).unwrap();
+        let values = values_at(&run, run.world().now());
         assert!(
-            line.starts_with("No working leader for 3.000 s. A request waited 3."),
-            "{line}"
+            values[DOWNTIME].starts_with("3.000 s") && values[WAIT].starts_with("3."),
+            "{values:?}"
         );
     }
 
@@ -461,8 +391,8 @@ mod tests {
             run.act(Time(1_000_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(6_000_000));
-        let line = report_line(&ActionReporter::default(), &run).unwrap();
-        assert!(line.starts_with("A request waited 8"), "{line}");
+        let values = values_at(&run, run.world().now());
+        assert!(values[WAIT].starts_with('8'), "{values:?}");
     }
 
     #[test]
@@ -472,8 +402,8 @@ mod tests {
         let mut run = run_of(text, 1_000_000);
         run.act(Time(1_000_000), parse_action("crash 3").unwrap());
         run.seek_time(Time(4_000_000));
-        let line = report_line(&ActionReporter::default(), &run).unwrap();
-        assert_eq!(line, "No working leader for 300 ms in total.");
+        let values = values_at(&run, run.world().now());
+        assert_eq!(values[DOWNTIME], "300 ms");
     }
 
     #[test]

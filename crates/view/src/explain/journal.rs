@@ -1,12 +1,13 @@
-//! Words the lines of a run's [`Journal`], which the playground calls its history.
+//! Words the lines of a run's [journal](Run::journal), which the playground calls its history.
 //!
 //! Each line stands alone: it names its server or its request, and refers to no other line. Like
 //! the labels of the cluster view, it is in the present tense.
 
-use raftworks_scenario::significant::{Journal, JournalLine};
+use raftworks_scenario::significant::JournalLine;
 use raftworks_scenario::{JoinStage, RequestStage, Run, SignificantEvent};
 use raftworks_sim::{
-    Action, ClientId, CommandKind, CommandResult, Invocation, ServerId, StepDownReason, Time,
+    Action, ClientId, ClusterSettings, CommandKind, CommandResult, Invocation, ServerId,
+    StepDownReason, Time,
 };
 
 use crate::describe::{self, capitalize, is_reverse};
@@ -19,7 +20,7 @@ const MAX_QUOTED_CHARS: usize = 10;
 /// A line of the history, as it is shown.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Line {
-    /// The position in the [`Journal`].
+    /// The position in the journal.
     pub index: usize,
     /// The sentence, without a period.
     pub text: String,
@@ -31,24 +32,23 @@ pub struct Line {
     pub is_outcome: bool,
 }
 
-/// Returns the first `end` lines of `journal`, newest first.
+/// Returns the first `end` lines of the journal of `run`, newest first.
 ///
 /// It omits the first `setup_requests` requests of the user's client, which the user did not send.
-pub fn lines(journal: &Journal, end: usize, setup_requests: u64) -> impl Iterator<Item = Line> {
+pub fn lines(run: &Run, end: usize, setup_requests: u64) -> impl Iterator<Item = Line> {
     (0..end)
         .rev()
-        .filter_map(move |index| line(journal, index, setup_requests))
+        .filter_map(move |index| line(run, index, setup_requests))
 }
 
 /// Returns the last line before the playhead, for views that have no room for the list.
 pub fn newest_line(run: &Run) -> Option<String> {
-    let journal = run.journal();
-    let newest = lines(journal, journal.lines_before(run.moment()), 0).next()?;
+    let newest = lines(run, run.journal().lines_before(run.moment()), 0).next()?;
     Some(t!("journal-newest", line = newest.text))
 }
 
-fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
-    let all = journal.lines();
+fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {
+    let all = run.journal().lines();
     let line = all.get(index)?;
 
     // A fault in both directions of a link takes two actions, and gets one line.
@@ -68,9 +68,10 @@ fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
         return None;
     }
 
+    let text = event_text(&line.event, is_two_way, &run.scenario().cluster);
     Some(Line {
         index,
-        text: capitalize(event_text(&line.event, is_two_way).trim_end_matches('.')),
+        text: capitalize(text.trim_end_matches('.')),
         time: line.time,
         count: line.count,
         is_outcome: is_outcome(&line.event),
@@ -105,14 +106,24 @@ fn is_way_back(first: &JournalLine, second: &JournalLine) -> bool {
     }
 }
 
-fn event_text(event: &SignificantEvent, is_two_way: bool) -> String {
+fn event_text(event: &SignificantEvent, is_two_way: bool, normal: &ClusterSettings) -> String {
     match event {
         SignificantEvent::Crashed(servers) => about_servers!(servers, "journal-crash"),
         SignificantEvent::Restarted(servers) => about_servers!(servers, "journal-restart"),
         SignificantEvent::Acted { action, groups } => {
-            describe::performed_action(action, groups, is_two_way)
+            describe::performed_action(action, groups, is_two_way, normal)
         }
         SignificantEvent::Campaigned(server) => does(*server, t!("does-become-candidate")),
+        SignificantEvent::NoMajority {
+            candidate,
+            tries_again: true,
+        } => t!("journal-no-majority.again", candidate),
+        SignificantEvent::NoMajority { candidate, .. } => t!("journal-no-majority", candidate),
+        SignificantEvent::LogBehind {
+            candidate,
+            is_pre_vote: true,
+        } => t!("journal-log-behind.pre-vote", candidate),
+        SignificantEvent::LogBehind { candidate, .. } => t!("journal-log-behind", candidate),
         SignificantEvent::Elected { leader, term } => t!("journal-elected", leader, term),
         SignificantEvent::SteppedDown { leader, reason } => match reason {
             StepDownReason::HigherTerm { from, .. } => t!("journal-deposed", leader, from),
@@ -174,9 +185,14 @@ fn request_text(client: ClientId, invocation: &Invocation, stage: &RequestStage)
         ClientId(client) => t!("request-of-client", client, request = operation),
     };
 
+    let is_command = matches!(invocation, Invocation::Command(_));
     match stage {
+        RequestStage::Waiting if is_command => t!("request-waiting.write", request),
         RequestStage::Waiting => t!("request-waiting", request),
         RequestStage::Sent(server) => t!("request-sent", request, server),
+        RequestStage::NoQuorum(server) if is_command => {
+            t!("request-no-quorum.write", request, server)
+        }
         RequestStage::NoQuorum(server) => t!("request-no-quorum", request, server),
         RequestStage::Retried(server) => t!("request-retried", request, server),
         RequestStage::NotLeader(server) => t!("request-not-leader", request, server),
@@ -185,7 +201,9 @@ fn request_text(client: ClientId, invocation: &Invocation, stage: &RequestStage)
         RequestStage::Failed(server) => t!("request-failed", request, server),
         RequestStage::Completed(result) => result_text(&request, result),
         RequestStage::Stale(result) => t!("request-stale", result = result_text(&request, result)),
+        RequestStage::Abandoned if is_command => t!("request-abandoned.write", request),
         RequestStage::Abandoned => t!("request-abandoned", request),
+        RequestStage::Lost => t!("request-lost", request),
         RequestStage::AppliedUnacknowledged => t!("request-unacknowledged", request),
     }
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use raftworks_scenario::{JoinStage, Run, ScenarioWorld, SignificantEvent};
 use raftworks_sim::{
-    Action, Address, EventKind, Host, InFlightMessage, Index, MessageId, MessageKind, Role,
-    ServerId, SimNode, StepDownReason,
+    Action, Address, Body, EventKind, Host, InFlightMessage, Index, MessageId, MessageKind, Packet,
+    Role, ServerId, SimNode, StepDownReason,
 };
 
 use super::runs::Rng;
@@ -74,6 +74,25 @@ impl Reports {
             SignificantEvent::Campaigned(server) => {
                 new(server).term() > old(server).term() && new(server).role() != Role::Follower
             }
+            SignificantEvent::NoMajority {
+                candidate,
+                tries_again,
+            } => {
+                let (old, new) = (old(candidate), new(candidate));
+                let voters = old.configuration().voters();
+                let votes = old
+                    .votes()
+                    .filter(|(id, is_granted)| *is_granted && voters.contains(id));
+                let has_ended = new.term() > old.term() || new.role() == Role::PreCandidate;
+                old.role() == Role::Candidate
+                    && votes.count() <= voters.len() / 2
+                    && has_ended
+                    && (!tries_again || new.role() != Role::Follower)
+            }
+            SignificantEvent::LogBehind {
+                candidate,
+                is_pre_vote,
+            } => is_from(candidate) && is_from_outdated_log(before, after, is_pre_vote),
             SignificantEvent::SnapshotTaken(server) => covered(new(server)) > covered(old(server)),
             SignificantEvent::Elected { leader, term } => {
                 new(leader).is_leader() && new(leader).term() == term && !old(leader).is_leader()
@@ -147,6 +166,20 @@ impl Reports {
             }),
         }
     }
+}
+
+/// Returns whether the event delivered a vote request to a server with a more up-to-date log.
+fn is_from_outdated_log(before: &ScenarioWorld, after: &ScenarioWorld, is_pre_vote: bool) -> bool {
+    let id = delivered(after).unwrap();
+    let Packet::Raft(message) = &before.in_flight_message(id).unwrap().packet else {
+        return false;
+    };
+    let last = match &message.body {
+        Body::RequestVote { last, .. } if !is_pre_vote => last,
+        Body::RequestPreVote { last, .. } if is_pre_vote => last,
+        _ => return false,
+    };
+    *last < node(before, id.servers().unwrap().1).log().last()
 }
 
 /// Returns the servers that are up in `one` world and down in the `other`.

@@ -11,6 +11,7 @@
 //! - `status`: the oracles for the status.
 //! - `journal`: the oracles for the lines of the history.
 //! - `requests`: the oracle for the lines about requests.
+//! - `fates`: follows pressed writes through random faults, to the end of the run.
 //! - `why`: the oracles for the causes of an event.
 //! - `violations`: the oracles for the steps of a violation.
 //! - `health_check`: the oracles for the note beside an action.
@@ -18,6 +19,7 @@
 //! - `words`: the oracles for the words on messages and labels, at every event.
 //! - `reports`: the oracles for everything else.
 
+mod fates;
 mod fork;
 mod health_check;
 mod history;
@@ -207,6 +209,8 @@ fn every_statement_about_a_random_run_is_true() {
         "Crashed",
         "Restarted",
         "Campaigned",
+        "NoMajority",
+        "LogBehind",
         "SnapshotTaken",
         "Waiting",
         "NoQuorum",

@@ -1,5 +1,6 @@
 //! The oracle for the history's lines about requests: the packets that their clients exchanged.
 
+use raftworks_check::OperationRecord;
 use raftworks_check::history::OperationStatus;
 use raftworks_scenario::{RequestStage, ScenarioWorld, SignificantEvent, parse_action};
 use raftworks_sim::{
@@ -96,7 +97,9 @@ pub(crate) fn holds(
             let has_leader = side
                 .iter()
                 .filter_map(|&id| world.host(id))
-                .any(|host| host.is_running() && host.is_leader());
+                .filter(|host| host.is_running() && host.is_leader())
+                .max_by_key(|host| host.node().term())
+                .is_some_and(|leader| leader.node().transfer_target().is_none());
             world.event().sent.is_empty() && !has_leader
         }
         (RequestStage::NoQuorum(server), _) => {
@@ -126,10 +129,21 @@ pub(crate) fn holds(
         }
         (RequestStage::Abandoned, _) => pending.is_none() && record.returned().is_none(),
         (RequestStage::AppliedUnacknowledged, _) => {
-            pending.is_none() && record.returned().is_none() && record.effect.is_some()
+            pending.is_none() && record.returned().is_none() && is_applied(world, record)
         }
+        // `fates` also checks that it stays so.
+        (RequestStage::Lost, _) => pending.is_none() && !is_applied(world, record),
         _ => false,
     }
+}
+
+pub(crate) fn is_applied(world: &ScenarioWorld, command: &OperationRecord) -> bool {
+    let mut results = world
+        .hosts()
+        .iter()
+        .flat_map(|host| host.store().cached_results(command.client));
+    command.effect.is_some()
+        || results.any(|(sequence, _)| sequence == command.invocation.sequence())
 }
 
 /// Returns the sender and the body of the response to `request` that the last event delivered.

@@ -146,6 +146,18 @@ pub(crate) fn holds(world: &ScenarioWorld, claim: &Claim) -> bool {
                 && all.len() == *voters
                 && runs.count() == *running
         }),
+        Claim::NoMajoritySide(needed) => for_members(&|configuration| {
+            let mut voters = voters_of(configuration);
+            let majority = voters.len() / 2 + 1;
+            voters.retain(|&id| host(world, id).is_running());
+            let reached = |from| {
+                voters
+                    .iter()
+                    .filter(|&&to| from == to || !is_cut(from, to))
+                    .count()
+            };
+            *needed == majority && voters.iter().all(|&id| reached(id) < majority)
+        }),
         Claim::Joint(old, new) => for_members(&|configuration| {
             let outgoing = configuration.outgoing();
             outgoing.is_some_and(|members| members.voters() == old) && configuration.voters() == new

@@ -141,8 +141,8 @@ const ROUTES: &[Route] = &[
     route("find a chapter by title", &[FIND, ">log conflicts"], &["/", ">log conflicts"], "!!document.querySelector('.player.learn')").changing_layout().on_a_phone(&[MORE, FIND_IN_MENU, ">log conflicts"]),
     // The "More" menu.
     route("switch the theme", &[MORE, "[data-command='Switch theme']"], &["/", ">switch theme"], "!!document.documentElement.dataset.theme"),
-    route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
-    route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.player.presenting')").changing_layout(),
+    route("the help and legend", &[MORE, "[data-command='Legend and shortcuts']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
+    route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.is-presenting')").changing_layout(),
     route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
     route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.

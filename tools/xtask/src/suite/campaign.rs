@@ -347,13 +347,18 @@ fn test_claims(shard: Shard) -> TaskResult {
         filter: "claims::every_statement",
         variable: "CLAIM_SEEDS",
     };
+    let fates = ExtendedTest {
+        filter: "claims::fates::",
+        ..statements
+    };
     let words = ExtendedTest {
         filter: "claims::words::every_word",
         ..statements
     };
 
-    // The words are checked event by event rather than at random moments, so fewer runs suffice.
+    // Words and fates are checked event by event, so fewer runs suffice.
     words.run_with(&shard.seeds(0, 2_500))?;
+    fates.run_with(&shard.seeds(0, 20_000))?;
     statements.run_with(&shard.seeds(0, 100_000))
 }
 

@@ -8,6 +8,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Tab, UiChange};
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::selection::Selection;
+use raftworks_view::t;
 use run_layout::{RunKind, RunLayout};
 use yew::prelude::*;
 
@@ -15,6 +16,7 @@ use super::shortcuts::use_shortcuts;
 use super::url_sync::use_url_sync;
 use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
+use crate::components::icons::{Icon, icon};
 use crate::components::menu::use_menu_dismissal;
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::UpdateRate;
@@ -63,12 +65,13 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         },
         is_challenge.then_some("challenge"),
         (kind == RunKind::WithoutTerms).then_some("hides-timeline"),
-        state.is_presenting.then_some("presenting"),
+        ui.shows_slides().then_some("presenting"),
     );
     // State classes that the styles of several components depend on.
     let page_class = classes!(
         "page",
         state.is_presenting.then_some("is-presenting"),
+        ui.shows_slides().then_some("shows-slides"),
         is_introduction.then_some("is-introduction"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
@@ -95,10 +98,30 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                     <main {class}>{ layout.render() }</main>
                 }
             </div>
+            if state.is_presenting {
+                { close_presentation(ui) }
+            }
             if let Some(dialogs) = dialogs {
                 { (dialogs.render)(ui, dropped) }
             }
         </div>
+    }
+}
+
+/// Renders the way out of presentation mode for a screen without an Escape key.
+fn close_presentation(ui: &UiContext) -> Html {
+    let label = t!("player-close-presentation");
+    html! {
+        <footer class="close-presentation">
+            <button
+                type="button"
+                aria-label={label}
+                title={label}
+                onclick={ui.change_on_click(UiChange::TogglePresentation)}
+            >
+                { icon(Icon::Cross) }
+            </button>
+        </footer>
     }
 }
 

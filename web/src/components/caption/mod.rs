@@ -75,7 +75,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
 
     html! {
         <section class="narration" aria-label={t!("player-caption")}>
-            if !ui.state.is_presenting {
+            if !ui.shows_slides() {
                 { title_bar::render(ui, &view.header, view.scenario_key) }
             }
             <div ref={text_ref} class="narration-text" data-part={timing.part()} {tabindex}>

@@ -91,7 +91,7 @@ impl Playback {
 
         // The future has changed, and with it every position that playback was heading for.
         self.end_seek();
-        self.destination = None;
+        self.cancel_destination();
         self.steps.take();
     }
 

@@ -61,6 +61,7 @@ impl Playback {
     /// Completes opening a link, once the run has reached the linked event.
     pub(in crate::player) fn arrive_at(&mut self, link: &ShareLink) {
         self.jump_to(link.time_us);
+        self.idle();
         self.origin = Origin::Link(self.run.moment());
         if let Some(version) = link.mismatched_version(&self.run) {
             self.notify(t!("page-version-mismatch", version));

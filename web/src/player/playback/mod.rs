@@ -29,6 +29,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use prompts::Answer;
 use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::Time;
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
@@ -92,11 +93,13 @@ pub enum Origin {
 /// The reason why playback waits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Wait {
-    /// The user has paused, or has yet to continue from a caption, a prompt or the end.
+    /// The user has paused, stepped or sought.
     User,
+    /// Playback has not started, or has stopped by itself. In Explore, an action starts it.
+    Idle,
     /// A dialog covers the run. Playback continues when it closes.
     Dialog,
-    /// The user has selected a message. Playback continues if they drop it.
+    /// The user has selected a message. Playback continues when they deselect it.
     Selection,
     /// A seek needs events that take long to simulate, or that a worker has yet to deliver.
     /// Playback continues afterward if `then_plays` is set.
@@ -111,6 +114,8 @@ enum Destination {
     Replay(Hold, Rc<Run>),
     /// The next change, or the failure in "Break it".
     Stop(Stop),
+    /// The outcome of an action by a user who prefers reduced motion.
+    Outcome(Time),
 }
 
 /// A message for the user.
@@ -144,7 +149,7 @@ impl Playback {
             loads: 0,
             origin: Origin::Opened,
             speed: Speed::default(),
-            wait: Some(Wait::User),
+            wait: Some(Wait::Idle),
             destination: None,
             clip: clip::ClipState::default(),
             figure: None,
@@ -172,7 +177,7 @@ impl Playback {
             playing: match self.wait {
                 None => true,
                 Some(Wait::Seek { then_plays, .. }) => then_plays,
-                Some(Wait::User | Wait::Dialog | Wait::Selection) => false,
+                Some(Wait::User | Wait::Idle | Wait::Dialog | Wait::Selection) => false,
             },
         }
     }
@@ -208,7 +213,7 @@ impl Playback {
 
         // It was another run that was interrupted, so this one must not resume.
         if matches!(self.wait, Some(Wait::Dialog | Wait::Selection)) {
-            self.wait = Some(Wait::User);
+            self.wait = Some(Wait::Idle);
         }
 
         self.jump_to(self.run.world().now().0);

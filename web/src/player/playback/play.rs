@@ -29,6 +29,36 @@ impl Playback {
         }
     }
 
+    /// Pauses playback although the user has not asked for it, so that an action can resume it.
+    pub fn idle(&mut self) {
+        self.pause();
+        if self.wait == Some(Wait::User) {
+            self.wait = Some(Wait::Idle);
+        }
+    }
+
+    /// Makes a pause deliberate, because the user has moved the playhead.
+    pub fn stay_paused(&mut self) {
+        if !self.playhead().playing && self.wait != Some(Wait::Dialog) {
+            self.pause();
+        }
+    }
+
+    /// Continues playback after an action, unless the user has paused, stepped or sought. With
+    /// `reduced_motion`, it pauses again at the action's outcome.
+    pub fn resume_after_action(&mut self, reduced_motion: bool) {
+        if !matches!(self.wait, Some(Wait::Idle | Wait::Selection)) || self.awaits_answer() {
+            return;
+        }
+
+        self.play();
+        if reduced_motion {
+            // Exactly on an event, the caption would describe that event instead of the cluster.
+            let outcome = self.run.outcome_time(self.pacer.now()).after_us(1);
+            self.destination = Some(Destination::Outcome(outcome));
+        }
+    }
+
     /// Presses the Play button. If the scenario is waiting for the user to perform an action, it
     /// performs the action itself.
     pub fn toggle(&mut self) {
@@ -39,6 +69,9 @@ impl Playback {
         } else if self.is_invited() && !self.is_within_step() && !self.is_at_end() {
             self.skip_prompt();
         } else {
+            // The user now asks for motion, and not only for an outcome.
+            self.destination
+                .take_if(|next| matches!(next, Destination::Outcome(_)));
             self.pacer.skip_reading();
             self.play();
         }
@@ -60,6 +93,7 @@ impl Playback {
     pub fn pause_for_selection(&mut self) {
         match self.wait {
             None | Some(Wait::Selection) => self.wait = Some(Wait::Selection),
+            Some(Wait::Idle) => {}
             Some(_) => self.pause(),
         }
     }
@@ -206,6 +240,7 @@ impl Playback {
                 time: Time(hold.time_us),
             }),
             Some(Destination::Stop(stop)) => Some(*stop),
+            Some(Destination::Outcome(time)) => Some(Stop::Time(*time)),
             None => self.clip().end.map(Stop::End),
         };
 
@@ -234,8 +269,20 @@ impl Playback {
 
     /// Pauses where playback is. The pacer keeps its labels, so they stay readable.
     pub(super) fn arrive(&mut self) {
-        self.destination = None;
-        self.wait = Some(Wait::User);
+        self.wait = match self.destination.take() {
+            // "Run to next change" is a step that the user has asked for.
+            Some(Destination::Stop(_)) => Some(Wait::User),
+            _ => Some(Wait::Idle),
+        };
+    }
+
+    /// Forgets where playback was going to pause. If it was playing only to show an outcome, it
+    /// pauses now.
+    pub(super) fn cancel_destination(&mut self) {
+        let canceled = self.destination.take();
+        if matches!(canceled, Some(Destination::Outcome(_))) && self.wait != Some(Wait::User) {
+            self.wait = Some(Wait::Idle);
+        }
     }
 
     fn can_continue(&self) -> bool {

@@ -98,7 +98,7 @@ impl Playback {
         self.announcer = Announcer::after(self.run.moment());
         self.start_reading();
         self.end_seek();
-        self.destination = None;
+        self.cancel_destination();
         self.notice.take_if(|notice| notice.expiry_ms.is_some());
         self.prompts.is_skipping = false;
     }

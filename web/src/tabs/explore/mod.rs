@@ -1,7 +1,7 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! The column beside the cluster view shows the status, the common faults, the history, the report
-//! on the last action and links to the panels. A panel or a selection takes the whole column.
+//! The column beside the cluster view shows the status, the common faults, the history and links to
+//! the panels. A panel takes the whole column, and a selection all but the history's newest line.
 
 mod report;
 
@@ -12,7 +12,7 @@ use raftworks_view::explain::counterexample::worst_violation;
 use raftworks_view::explain::safety;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
-use report::{Report, ReportLine};
+use report::{Report, WhyOrHint};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -45,6 +45,9 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
                 { panel_title(ui, panel) }
                 { panel_body(ui, panel) }
             </section>
+            if is_free_play && panel == Panel::Controls {
+                <panels::NewestLine ..ui.clone() />
+            }
         } else {
             if is_free_play {
                 <div class={classes!("free-play", is_untouched.then_some("is-untouched"))}>
@@ -56,7 +59,7 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
             }
             <div ref={section} class="column-foot" tabindex="-1">
                 <PropertyChip ..ui.clone() />
-                <ReportLine ..ui.clone() />
+                <WhyOrHint ..ui.clone() />
                 { panel_links(ui) }
             </div>
         }
@@ -179,7 +182,7 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
             </>
         },
         Panel::Events | Panel::Controls => {
-            html! { <>{ panels::panel(ui) }<ReportLine ..ui.clone() /></> }
+            html! { <>{ panels::panel(ui) }<WhyOrHint ..ui.clone() /></> }
         }
         Panel::Values => html! { <>{ panels::panel(ui) }<Report ..ui.clone() /></> },
         Panel::Properties => ui

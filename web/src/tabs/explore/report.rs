@@ -3,39 +3,29 @@
 use raftworks_sim::Time;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
-use raftworks_view::explain::action_report::{ActionReporter, action_report, report_line};
+use raftworks_view::explain::action_report::{ActionReporter, action_report};
 use raftworks_view::explain::why;
 use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
 
-/// Shows "Why?" for the selected event, or else the outcome of the last action.
+/// Shows "Why?" for the selected event, or else the hint of a live cluster.
 #[component]
-pub(super) fn ReportLine(ui: &UiContext) -> Html {
-    let reporter = use_memo((), |()| ActionReporter::default());
-    let view = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        reporter,
-        |reporter, run, playhead| {
-            // Stepping to an event or clicking it selects it. Pausing stops between two events.
-            let is_on_event = !playhead.playing && playhead.time_us == run.world().now().0;
-            let event = why::selected_event(run).filter(|_| is_on_event);
-            (event, report_line(reporter, run, Time(playhead.time_us)))
-        },
-    );
+pub(super) fn WhyOrHint(ui: &UiContext) -> Html {
+    let event = use_player(&ui.player, |_, run, playhead| {
+        // Stepping to an event or clicking it selects it. Pausing stops between two events.
+        let is_on_event = !playhead.playing && playhead.time_us == run.world().now().0;
+        why::selected_event(run).filter(|_| is_on_event)
+    });
 
-    let (event, report) = &*view;
     html! {
-        <div class="report" data-part="report-line">
+        <div class="report">
             // An answer stays until it is closed, because its links move the playhead.
             if let Some(event) = ui.state.explained_event.or(*event) {
                 { question(ui, event) }
-            } else if let Some(report) = report {
-                <p class="quiet">{ report }</p>
             } else {
                 { ui.live_part(LivePart::Hint) }
             }

@@ -1,6 +1,7 @@
 //! Finds the actions that undo a fault.
 
 use raftworks_core::ServerId;
+use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, Fault, LinkChange, Rule, Selector,
     ServerOverride, Setting,
@@ -64,8 +65,18 @@ fn undo_link_fault(
     fault: LinkFault,
     links: &[(ServerId, ServerId)],
 ) -> Action {
-    let from = selector(links.iter().map(|&(from, _)| from));
-    let to = selector(links.iter().map(|&(_, to)| to));
+    let members = QuorumAnalysis::new(world).members();
+    let has_both_ends = |&id: &ServerId| {
+        links.iter().any(|&(from, _)| from == id) && links.iter().any(|&(_, to)| to == id)
+    };
+    let (from, to) = if members.iter().all(has_both_ends) {
+        (Selector::All, Selector::All)
+    } else {
+        (
+            selector(links.iter().map(|&(from, _)| from)),
+            selector(links.iter().map(|&(_, to)| to)),
+        )
+    };
 
     let mut change = LinkChange::default();
     match fault {

@@ -9,7 +9,7 @@ use raftworks_sim::{
 };
 
 use super::UiCommand;
-use crate::i18n;
+use crate::{i18n, t};
 
 /// Maximum number of servers that a button names.
 const MAX_NAMED_SERVERS: usize = 3;
@@ -52,7 +52,7 @@ fn side_name(side: &[ServerId]) -> String {
     if side.len() <= MAX_NAMED_SERVERS {
         i18n::join(side.iter().map(|id| format!("S{id}")), " ")
     } else {
-        format!("S{} +{}", side[0], side.len() - 1)
+        t!("player-side-of", server = side[0])
     }
 }
 

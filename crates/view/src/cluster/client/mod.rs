@@ -6,8 +6,8 @@
 mod placement;
 mod wording;
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
+use raftworks_scenario::{RequestStage, ScenarioWorld};
 use raftworks_sim::{Address, Client, ClientId, Term};
 
 pub(super) use self::placement::add_cards;
@@ -156,6 +156,19 @@ impl CardText {
         {
             let outcome = Outcome::of_response(invocation.key(), response);
             return CardText::Request(Request::new(invocation), outcome);
+        }
+
+        if let Some(fate) = world.fate(client.id(), client.last_ended)
+            && let Some(record) = world
+                .history()
+                .get_by_sequence(client.id(), client.last_ended)
+        {
+            let words = match fate {
+                RequestStage::Lost => t!("drawing-lost"),
+                RequestStage::AppliedUnacknowledged => t!("drawing-unacknowledged"),
+                _ => t!("drawing-unknown"),
+            };
+            return CardText::Request(Request::new(&record.invocation), Outcome::Fixed(words));
         }
 
         let is_refused = side_clients

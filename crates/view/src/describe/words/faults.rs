@@ -2,7 +2,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Address, Attack, ClockFault, DiskFault, EventKind, Fault, Host, LossReason, ServerId,
+    Action, Address, Attack, ClockFault, ClusterSettings, DiskFault, EventKind, Fault, Host,
+    LossReason, ServerId,
 };
 
 use super::LabelKind::{self, Reconnection, Recovery};
@@ -66,12 +67,13 @@ fn action_words(step: &Step<'_>, action: &Action) -> Option<Words> {
     match action {
         Action::Fault(Fault::RollBack(_)) if !step.host.has_backup() => None,
         Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_)) if !step.host.is_up() => None,
-        _ => fault_label(action),
+        _ => fault_label(action, step.world.settings()),
     }
 }
 
-/// Returns the label of a server on which `action` has had an effect.
-pub(crate) fn fault_label(action: &Action) -> Option<Words> {
+/// Returns the label of a server on which `action` has had an effect. `normal` has the latency of a
+/// healthy disk.
+pub(crate) fn fault_label(action: &Action, normal: &ClusterSettings) -> Option<Words> {
     Some(match action {
         Action::Wipe(_) => fault(t!("does-lose-disk")),
         Action::ForceMembers { .. } => fault(t!("does-force-members")),
@@ -81,15 +83,16 @@ pub(crate) fn fault_label(action: &Action) -> Option<Words> {
         Action::Fault(Fault::Slow { .. }) => fault(t!("does-slow-down")),
         Action::Fault(Fault::PauseApply(_)) => fault(t!("does-pause-apply")),
         Action::Fault(Fault::ResumeApply(_)) => (Recovery, t!("does-resume-apply")),
-        Action::Fault(Fault::Disk { fault, .. }) => disk_words(fault),
+        Action::Fault(Fault::Disk { fault, .. }) => disk_words(fault, normal),
         Action::Fault(Fault::Clock { fault, .. }) => clock_words(*fault),
         _ => return None,
     })
 }
 
-fn disk_words(disk: &DiskFault) -> Words {
+fn disk_words(disk: &DiskFault, normal: &ClusterSettings) -> Words {
     fault(match disk {
         DiskFault::Healthy => return (Recovery, t!("has-disk")),
+        DiskFault::Latency(latency) if latency.max_us > normal.disk.max_us => t!("has-disk.slow"),
         DiskFault::Latency(_) => t!("has-disk.latency"),
         DiskFault::Stuck => t!("has-disk.stuck"),
         DiskFault::Full => t!("has-disk.full"),

@@ -158,15 +158,17 @@ pub(super) fn client_label(world: &ScenarioWorld) -> Option<Label> {
     }
 
     event.effects.iter().find_map(|effect| match *effect {
-        // Without a response, the request may still take effect.
         Effect::Abandoned { client, sequence } => {
             let request = request_text(&manual_request(world, client, sequence)?.invocation);
-            Some(label_at(
-                client,
-                LabelKind::ClientResult,
-                Tone::Refusal,
-                t!("result-unknown", request),
-            ))
+            let (tone, text) = match world.fate(client, sequence) {
+                Some(RequestStage::Lost) => (Tone::Refusal, t!("result-lost", request)),
+                Some(RequestStage::AppliedUnacknowledged) => {
+                    (Tone::Agreement, t!("result-applied", request))
+                }
+                // Without a response, the request may still take effect.
+                _ => (Tone::Refusal, t!("result-unknown", request)),
+            };
+            Some(label_at(client, LabelKind::ClientResult, tone, text))
         }
         Effect::Retried {
             client,

@@ -77,6 +77,8 @@ pub enum Claim {
         /// The size of an election quorum.
         needed: usize,
     },
+    /// The network is partitioned, and no side has this many running voters, which is a majority.
+    NoMajoritySide(usize),
     /// The cluster is in joint consensus between these old voters and these new ones.
     Joint(Vec<ServerId>, Vec<ServerId>),
     /// This leader has appended the configuration in this entry, and has not committed it.
@@ -161,6 +163,7 @@ impl Claim {
                 };
                 count + " " + &t!("status-election-needs", needed = word(needed))
             }
+            Claim::NoMajoritySide(needed) => t!("status-no-majority-side", needed = word(needed)),
             // "A quorum of five servers" would read as if all five were needed.
             Claim::Joint(old, new) => t!("status-joint", old = servers(old), new = servers(new)),
             Claim::ChangeUncommitted(leader, index) => {

@@ -6,7 +6,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault, active_faults};
 use raftworks_scenario::leadership::{acting_leader, has_quorum, is_available};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
+use raftworks_sim::{Configuration, Host, Quorums, Role, ServerId, Time};
 
 use super::Claim;
 use super::faults::fault_claim;
@@ -38,7 +38,9 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
         .iter()
         .map(|fault| fault_claim(world, fault))
         .collect();
-    let arithmetic = cluster.quorum_arithmetic();
+    let arithmetic = cluster
+        .no_majority_side()
+        .or_else(|| cluster.quorum_arithmetic());
 
     // A cluster that has lost an acknowledged write can look healthy, so a violation comes first.
     let mut claims = Vec::new();
@@ -127,7 +129,7 @@ pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Cl
 
 fn is_obstacle(claim: &Claim) -> bool {
     match claim {
-        Claim::LeadsWithoutQuorum(_) | Claim::Transferring(..) => true,
+        Claim::LeadsWithoutQuorum(_) | Claim::Transferring(..) | Claim::NoMajoritySide(_) => true,
         Claim::Available {
             available, needed, ..
         } => available < needed,
@@ -238,6 +240,31 @@ impl<'a> Cluster<'a> {
             Some(leader) => self.available_voters(leader, voters, members.quorums().commit),
             None => self.running_voters(voters, members.quorums().election),
         }
+    }
+
+    /// States that a majority is running, but that a partition divides it.
+    fn no_majority_side(&self) -> Option<Claim> {
+        // In these cases, a majority is not what the cluster needs.
+        let members = self.configuration.members()?;
+        let majority = Quorums::majority(members.voters().len());
+        if members.quorums() != majority
+            || self.configuration.is_joint()
+            || !self.world.settings().options.rules.never_disabled()
+        {
+            return None;
+        }
+
+        let has_majority = |servers: &[ServerId]| {
+            let counts = |id: &ServerId| servers.contains(id) && members.voters().contains(id);
+            running_hosts(self.world)
+                .map(Host::id)
+                .filter(counts)
+                .count()
+                >= majority.election
+        };
+        let is_divided = has_majority(members.voters())
+            && !self.world.sides().iter().any(|side| has_majority(side));
+        is_divided.then_some(Claim::NoMajoritySide(majority.election))
     }
 
     fn running_voters(&self, voters: &[ServerId], needed: usize) -> Option<Claim> {

@@ -39,6 +39,9 @@ impl Claim<'_> {
                 ("has a healthy disk", _) => {
                     disk.state() == DiskState::default() && !disk.is_lying() && !disk.is_corrupt()
                 }
+                ("has a slow disk", _) => disk.latency().is_some_and(|latency| {
+                    latency.max_us > self.facts.world.settings().disk.max_us
+                }),
                 ("has a new disk latency", _) => disk.latency().is_some(),
                 ("has a stuck disk", _) => disk.state() == DiskState::Stuck,
                 ("has a full disk", _) => disk.state() == DiskState::Full,

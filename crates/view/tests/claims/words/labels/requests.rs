@@ -8,6 +8,7 @@ use raftworks_sim::{
 use super::super::messages::request_text;
 use super::super::{Facts, abbreviates, sent};
 use super::Claim;
+use crate::claims::requests::is_applied;
 
 impl Claim<'_> {
     /// Returns the responses that the event has sent to manual clients, with the modes of reads.
@@ -137,6 +138,8 @@ pub(super) fn client_result(facts: &Facts<'_>, client: ClientId, text: &str) -> 
             abbreviates(phrase.arguments[1], value.as_deref().unwrap_or("nil"))
                 && (has_missed || phrase.template == "# got #")
         }
+        ("# was lost", None) => !is_applied(facts.world, record),
+        ("# was applied", None) => is_applied(facts.world, record),
         ("# outcome unknown", None)
         | ("# was overwritten", Some(ResponseBody::Overwritten))
         | ("# was refused", Some(ResponseBody::Busy | ResponseBody::NotLeader { .. }))
