@@ -19,7 +19,7 @@ use yew::prelude::*;
 use super::canvas::{self, PaletteCache};
 use crate::components::{UiContext, button};
 use crate::platform::{self, SizeWatcher};
-use crate::player::Player;
+use crate::player::{Playback, Player};
 
 /// Zoom factor per button press.
 const ZOOM_STEP: f64 = 1.6;
@@ -227,7 +227,9 @@ impl Diagram {
     /// Pans the view. This pauses playback, which would otherwise pull it back to the playhead.
     fn pan(&self, distance_px: f64) {
         let fraction = distance_px / self.size.get().0.max(1.0);
-        self.player.pause();
+        if self.player.is_playing() {
+            self.player.update(Playback::idle);
+        }
         self.move_window(|window, end| window.pan(fraction, end));
     }
 
