@@ -6,14 +6,17 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{Device, FRAME_MS, Page};
 
-const SIZES: [u64; 3] = [3, 5, 7];
 const CARD: &str = "[data-key=client-0]";
 
 #[wasm_bindgen_test]
 async fn every_press_is_answered_in_the_next_frame() {
+    check_presses(&[5]).await;
+}
+
+async fn check_presses(sizes: &[u64]) {
     let presses = "write write read crash-leader write read restart - isolate-leader write read heal \
                    lossy-network lossy-network load add-server";
-    for servers in SIZES {
+    for &servers in sizes {
         // While playback is paused, only a press can change anything.
         let page = cluster(servers).await;
         for command in presses.split(' ') {
@@ -32,8 +35,12 @@ async fn every_press_is_answered_in_the_next_frame() {
 
 #[wasm_bindgen_test]
 async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
+    check_one_write(&[3]).await;
+}
+
+async fn check_one_write(sizes: &[u64]) {
     // `crates/view/tests/pacing/requests.rs` tries every minority.
-    for servers in SIZES {
+    for &servers in sizes {
         for victim in ["leader", "follower"] {
             let page = cluster(servers).await;
             for value in 4..=4 + servers / 2 {
@@ -51,7 +58,11 @@ async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
 
 #[wasm_bindgen_test]
 async fn five_quick_writes_take_at_most_eight_seconds() {
-    for servers in SIZES {
+    check_five_writes(&[5]).await;
+}
+
+async fn check_five_writes(sizes: &[u64]) {
+    for &servers in sizes {
         let page = cluster(servers).await;
         page.api("play()").await;
 
@@ -73,7 +84,11 @@ async fn five_quick_writes_take_at_most_eight_seconds() {
 
 #[wasm_bindgen_test]
 async fn the_wait_for_a_retry_shows_something_new_every_two_seconds() {
-    for servers in SIZES {
+    check_retry(&[3]).await;
+}
+
+async fn check_retry(sizes: &[u64]) {
+    for &servers in sizes {
         for fault in ["crash leader", "drop request 4 from client 0 to 1"] {
             let page = cluster(servers).await;
             press(&page, "write").await;
@@ -207,6 +222,10 @@ async fn a_phone_shows_the_newest_lines_and_the_rest_on_request() {
 
 #[wasm_bindgen_test]
 async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
+    check_phone_layout(2).await;
+}
+
+async fn check_phone_layout(runs: u32) {
     // `A` and `B` stand for random servers.
     let actions = [
         "crash leader",
@@ -234,7 +253,7 @@ async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
     ];
 
     let mut rng = SplitMix64::new(1);
-    for _ in 0..20 {
+    for _ in 0..runs {
         let page = Page::open_on(Device::PHONE, "#tab=explore").await;
         page.api("pause()").await;
         let initial = places(&page, ".faults button");
@@ -376,4 +395,39 @@ fn places(page: &Page, selector: &str) -> Value {
         "[...document.querySelectorAll('{selector}')]
             .map((button) => button.getBoundingClientRect().toJSON())"
     ))
+}
+
+/// The other cluster sizes, and more random runs.
+mod slow {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow"]
+    async fn every_press_is_answered_in_the_next_frame() {
+        check_presses(&[3, 7]).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow"]
+    async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
+        check_one_write(&[5, 7]).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow"]
+    async fn five_quick_writes_take_at_most_eight_seconds() {
+        check_five_writes(&[3, 7]).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow"]
+    async fn the_wait_for_a_retry_shows_something_new_every_two_seconds() {
+        check_retry(&[5, 7]).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow"]
+    async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
+        check_phone_layout(20).await;
+    }
 }

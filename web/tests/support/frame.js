@@ -27,6 +27,8 @@ export class Frame {
   #module;
   #settings;
   #clock;
+  /** The elements that the app watches with a `ResizeObserver`, each with its last known size. */
+  #sizes;
   /** The app's first panic or uncaught exception. */
   #failure;
 
@@ -57,7 +59,8 @@ export class Frame {
   open(settings) {
     const { width, height, address } = (this.#settings = settings);
     Object.assign(this.#iframe, { width, height, src: `/tests/support/frame.html${address}` });
-    this.#iframe.style = "position: fixed; top: 0; left: 0; border: 0";
+    // A transparent frame is laid out and takes clicks, but the browser need not paint it.
+    this.#iframe.style = "position: fixed; top: 0; left: 0; border: 0; opacity: 0";
     document.body.append(this.#iframe);
     return this.#start();
   }
@@ -137,6 +140,7 @@ export class Frame {
     Object.defineProperties(window, this.#storage);
     // The app pauses while it is out of view, which depends on the size of the runner's window.
     window.IntersectionObserver.prototype.observe = () => {};
+    this.#trackSizes();
     this.#addStyles();
 
     const fail = (message) => void (this.#failure ??= String(message));
@@ -151,6 +155,28 @@ export class Frame {
     const options = Object.assign(new window.Object(), { module_or_path: this.#module });
     await bindings.default(options);
     bindings.start_app();
+  }
+
+  #trackSizes() {
+    const sizes = (this.#sizes = new Map());
+    const { prototype } = this.#window.ResizeObserver;
+    const { observe } = prototype;
+    prototype.observe = function (element, options) {
+      sizes.set(element, undefined);
+      observe.call(this, element, options);
+    };
+  }
+
+  /** Returns whether a watched element is new, or has changed its size since the last call. */
+  #takeResize() {
+    let hasChanged = false;
+    for (const [element, before] of this.#sizes) {
+      const { width, height } = element.getBoundingClientRect();
+      const size = `${width} ${height}`;
+      this.#sizes.set(element, size);
+      hasChanged ||= size !== before;
+    }
+    return hasChanged;
   }
 
   #addStyles() {
@@ -169,8 +195,8 @@ export class Frame {
   /** Draws all pending changes, without letting any time pass. */
   async #settle() {
     for (let frame = 0; frame < SETTLING_FRAMES; frame++) {
-      // Sizes are only observed in one of the browser's own frames.
-      await new Promise(requestAnimationFrame);
+      // Sizes are only observed in one of the browser's own frames, which are slow to come.
+      if (this.#takeResize()) await new Promise(requestAnimationFrame);
       await this.tick(0);
     }
     // CSS animations follow the real clock.
