@@ -93,13 +93,13 @@ pub(crate) fn npm_install(subcommand: &str) -> Command {
     npm
 }
 
-/// Builds `raftworks` and `e2e` from the crates of the native tests, and returns their folder.
+/// Builds a program of the workspace, such as `raftworks` or `e2e`, and returns its folder.
 ///
-/// Building either program alone would select other features, and compile the simulator again.
-pub(crate) fn build_test_programs() -> TaskResult<PathBuf> {
-    let mut build = cargo(&["build", "--workspace", "--quiet", "--profile", "test"]);
-    // Selecting any test enables the features of all development dependencies.
-    run(build.args(["--test", "digests", "--bin", "raftworks", "--bin", "e2e"]))?;
+/// It shares its crates with the native tests. `--package` would select other features, and compile
+/// the simulator a second time.
+pub(crate) fn build_program(name: &str) -> TaskResult<PathBuf> {
+    // Selecting any example enables the features that the development dependencies ask for.
+    run(cargo(&["build", "--workspace", "--bin", name]).args(["--example", "smallest"]))?;
     Ok(target("debug"))
 }
 

@@ -7,7 +7,7 @@ use crate::TaskResult;
 use crate::build::{bundles, code_splitting, entry_points, notices};
 use crate::install::browsers::{self, Browser};
 use crate::install::tools;
-use crate::process::{build_test_programs, command, files_in, run};
+use crate::process::{build_program, command, files_in, run};
 
 /// Output folder.
 pub(crate) const DIST: &str = "dist";
@@ -156,7 +156,7 @@ pub(crate) fn ensure_built() -> TaskResult {
 
 /// Builds the `e2e` program, installs a browser, and returns a command that drives that browser.
 pub(crate) fn end_to_end(browser: Browser) -> TaskResult<Command> {
-    let mut command = command(build_test_programs()?.join("e2e"));
+    let mut command = command(build_program("e2e")?.join("e2e"));
     command.args(["--browser", browser.name()]);
     command.envs([browser.driver()?]);
     if let Browser::Chromium = browser {

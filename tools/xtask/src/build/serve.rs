@@ -12,9 +12,7 @@ use crate::TaskResult;
 use crate::build::bundles;
 use crate::build::site::{self, BookOptions};
 use crate::install::tools;
-use crate::process::{
-    build_test_programs, command, copy_folder, files_in, format_command, run as run_command,
-};
+use crate::process::{command, copy_folder, files_in, format_command, run as run_command};
 use crate::workspace::target;
 
 /// Stands in for the book while the CLI, its preprocessor, is compiling.
@@ -44,12 +42,16 @@ pub(crate) fn site_folder() -> PathBuf {
 
 /// Serves the playground until Trunk exits.
 pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
+    println!("The first run takes several minutes. Later runs start in seconds.");
+    println!("\n[1/3] Installing the build tools");
     // Report a missing Rust target or npm first, because installing Trunk can take minutes.
     tools::wasm_target()?;
     let mut bundled_at = None;
     bundle_if_changed(&mut bundled_at);
 
     let mut serve = trunk("serve")?;
+
+    println!("\n[2/3] Building the playground");
     let port = free_port(arguments.port)?;
     serve.args(["--port", &port.to_string()]);
     serve.args(arguments.release.then_some("--release"));
@@ -90,12 +92,7 @@ fn restore_book(book: &Path, served_book: &Path) {
 pub(crate) fn build() -> TaskResult {
     bundles::build()?;
     run_command(&mut trunk("build")?)?;
-
-    let options = BookOptions {
-        cli_folder: Some(build_test_programs()?),
-        ..BookOptions::default()
-    };
-    site::book(&site_folder().join("book"), &options)
+    site::book(&site_folder().join("book"), &BookOptions::default())
 }
 
 /// Installs the build tools, and returns a Trunk command for the development build.
@@ -139,7 +136,7 @@ fn start_server(serve: &mut Command, port: u16) -> TaskResult<Child> {
 /// Builds the book while placeholders are served from `served_book`. Returns the book's folder, or
 /// `None` after a failure, which does not affect the playground.
 fn build_book(served_book: &Path, url: &str) -> Option<PathBuf> {
-    println!("Building the book in the meantime.\n");
+    println!("\n[3/3] Building the book, and the CLI that draws its figures");
     if let Err(error) = write_placeholders(served_book) {
         println!("{error}");
     }

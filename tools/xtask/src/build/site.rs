@@ -1,7 +1,7 @@
 //! Builds the site into `dist/`: the playground, the book (`book/`), the API documentation
 //! (`api/`) and the npm tarball.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 use clap::Args;
@@ -11,7 +11,7 @@ use crate::build::playground::DIST;
 use crate::build::{findings, npm_package, playground, static_pages};
 use crate::install::tools;
 use crate::process::{
-    build_test_programs, cargo, command, copy_folder, files_in, path_with, run as run_command,
+    build_program, cargo, command, copy_folder, files_in, path_with, run as run_command,
 };
 use crate::workspace::target;
 
@@ -55,9 +55,6 @@ pub(crate) enum Findings {
 pub(crate) struct BookOptions<'a> {
     /// The address of the site, for snippets and links.
     pub(crate) base_url: Option<&'a str>,
-    /// A folder with the CLI, which is the book's preprocessor. Without it, mdBook compiles the CLI,
-    /// which takes minutes.
-    pub(crate) cli_folder: Option<PathBuf>,
     pub(crate) findings: Findings,
 }
 
@@ -71,7 +68,6 @@ pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
 
     build(&BookOptions {
         base_url: arguments.base_url.as_deref(),
-        cli_folder: None,
         findings: if arguments.without_findings {
             Findings::Withheld
         } else {
@@ -80,12 +76,11 @@ pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
     })
 }
 
-/// Builds the site with the CLI of the native tests.
+/// Builds the site around the playground that an earlier step has built.
 pub(crate) fn build_for_tests(findings: Findings) -> TaskResult {
     playground::ensure_built()?;
     build(&BookOptions {
         base_url: None,
-        cli_folder: Some(build_test_programs()?),
         findings,
     })
 }
@@ -168,14 +163,11 @@ pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
 
 fn set_up_preprocessors(mdbook: &mut Command, options: &BookOptions<'_>) -> TaskResult {
     // The preprocessors are found through `PATH`, because mdBook splits their commands at spaces.
-    let mut folders = vec![tools::mdbook()?];
-    if let Some(cli_folder) = &options.cli_folder {
-        folders.push(cli_folder.clone());
-        mdbook.env(
-            "MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND",
-            "raftworks mdbook",
-        );
-    }
+    let mut folders = vec![tools::mdbook()?, build_program("raftworks")?];
+    mdbook.env(
+        "MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND",
+        "raftworks mdbook",
+    );
 
     if options.findings == Findings::Withheld {
         let xtask = std::env::current_exe().map_err(|error| error.to_string())?;

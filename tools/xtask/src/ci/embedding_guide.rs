@@ -17,7 +17,7 @@ use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::browsers::Browser;
 use crate::install::tools;
-use crate::process::{build_test_programs, command, npm_install, path_with, run as run_command};
+use crate::process::{build_program, command, npm_install, path_with, run as run_command};
 
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.
@@ -61,7 +61,7 @@ pub(crate) fn check() -> TaskResult {
     playground::build()?;
     let folder = create_folder_with_package()?;
     let search_path = path_with(&[
-        build_test_programs()?,
+        build_program("raftworks")?,
         tools::python(&PYTHON_PACKAGES, "needed to build the recipes")?,
         tools::mdbook()?,
     ])?;

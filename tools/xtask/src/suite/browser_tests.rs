@@ -4,19 +4,34 @@ use crate::TaskResult;
 use crate::build::{playground, serve};
 use crate::install::browsers::Browser;
 use crate::install::tools;
-use crate::process::{cargo, path_with, run};
+use crate::process::{cargo, command, path_with, run};
 
 /// The start of the name of the Build tab's journey, which needs the bundles from npm.
 const BUILD_JOURNEY: &str = "build_";
 
 /// Runs the wasm-bindgen tests, which reuse the crates of the development build.
-///
-/// The runner has one timeout for all the tests of a run, and on a slow machine the whole suite
-/// comes close to it. Explore's long random tests therefore get a run of their own.
 pub(super) fn wasm(browser: Browser) -> TaskResult {
-    let explore = run_wasm_tests(browser, &["explore::"]);
-    let others = run_wasm_tests(browser, &["--skip", "explore::"]);
-    explore.and(others)
+    run_wasm_tests(browser, &[])
+}
+
+/// Runs the wasm-bindgen tests that are ignored because of their large counts.
+pub(super) fn slow_wasm(browser: Browser) -> TaskResult {
+    run_wasm_tests(browser, &["--include-ignored", "slow::"])
+}
+
+/// Runs the README's `wasm-pack` command, exactly as it is written there.
+pub(super) fn wasm_pack() -> TaskResult {
+    let readme =
+        std::fs::read_to_string("README.md").map_err(|error| format!("README.md: {error}"))?;
+    let arguments = readme
+        .split('`')
+        .find_map(|code| code.strip_prefix("wasm-pack "))
+        .ok_or("README.md has no wasm-pack command")?;
+
+    let path = path_with(&[tools::wasm_pack()?, tools::for_wasm_tests()?])?;
+    run(command("wasm-pack")
+        .args(arguments.split(' '))
+        .env("PATH", path))
 }
 
 fn run_wasm_tests(browser: Browser, filters: &[&str]) -> TaskResult {

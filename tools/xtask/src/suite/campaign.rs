@@ -126,6 +126,12 @@ fn browser_steps() -> Vec<Step> {
             embedding_guide::check,
         )
         .needs(Chromium.prerequisites()),
+        Step::new(
+            "wasm-pack",
+            "the README's command for wasm-bindgen-test",
+            browser_tests::wasm_pack,
+        )
+        .needs(Chromium.prerequisites()),
         Step::new("firefox", "end-to-end tests in Firefox", test_in_firefox)
             .needs(Firefox.prerequisites()),
         Step::new(

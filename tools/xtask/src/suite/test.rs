@@ -5,7 +5,9 @@
 
 use clap::Args;
 
-use super::browser_tests::{build_journey, journeys, journeys_except_build, on_site, wasm};
+use super::browser_tests::{
+    build_journey, journeys, journeys_except_build, on_site, slow_wasm, wasm,
+};
 use super::steps::{self, Selection, Step};
 use crate::TaskResult;
 use crate::build::site::Findings;
@@ -119,6 +121,12 @@ fn full_steps() -> Vec<Step> {
             ignored_tests(&["python::"])
         })
         .needs(&[PYTHON]),
+        Step::new(
+            "slow-wasm",
+            "the slow wasm-bindgen tests in Chromium",
+            || slow_wasm(Chromium),
+        )
+        .needs(Chromium.prerequisites()),
         Step::new("librsvg", "exported images in librsvg", || {
             ignored_tests(&["in_librsvg"])
         })

@@ -16,6 +16,7 @@ use crate::process::{command, output, path_with, run};
 const BINARYEN_VERSION: &str = "132.0.0";
 const ESBUILD_VERSION: &str = "0.25.0";
 const SPLITTER_VERSION: &str = "0.2.4";
+const WASM_PACK_VERSION: &str = "0.14.0";
 const AXE_VERSION: &str = "4.14.1";
 const ACTIONLINT_VERSION: &str = "1.7.12";
 /// Python package that downloads the official binary of that actionlint version.
@@ -109,6 +110,18 @@ pub(crate) fn ruff() -> TaskResult<PathBuf> {
 /// Installs mdBook, and returns its `bin` directory.
 pub(crate) fn mdbook() -> TaskResult<PathBuf> {
     install_pinned(&pinned::MDBOOK)
+}
+
+/// Installs wasm-pack, and returns its `bin` directory.
+pub(crate) fn wasm_pack() -> TaskResult<PathBuf> {
+    let reason = "needed to check the README's command";
+    install_crate(
+        "wasm-pack",
+        WASM_PACK_VERSION,
+        "wasm-pack",
+        reason,
+        &["--locked"],
+    )
 }
 
 /// Installs the optional WebAssembly splitter. Without it, the playground is built as one module.
