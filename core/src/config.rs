@@ -158,6 +158,11 @@ pub struct Config {
     /// Maximum total size of the commands in the trailing entries. Fewer entries are kept if they
     /// would exceed it.
     ///
+    /// It also limits the entries that a leader keeps for a follower that is receiving a snapshot,
+    /// or catching up after one. If the writes during one transfer exceed it, or fill the log, that
+    /// follower can need one snapshot after another. The leader stops keeping entries for a
+    /// follower that has been silent for 20 maximum election timeouts.
+    ///
     /// Default: 64 MiB.
     pub max_trailing_bytes: u64,
     /// Maximum size of the snapshot chunk in one InstallSnapshot.

@@ -47,6 +47,9 @@ pub enum Output<C> {
     /// This output occurs after a leader has sent a snapshot. It also precedes any applied entries
     /// after a restart, unless [`Saved::applied`] shows that the state machine has already reached
     /// the snapshot.
+    ///
+    /// Keep driving the server during a long restore. After 20 maximum election timeouts of
+    /// silence, the leader stops keeping the entries that follow the snapshot.
     Restore(Arc<Snapshot>),
     /// Apply this inclusive range of [`Server::log`](crate::Server::log) to the state machine, in
     /// order.

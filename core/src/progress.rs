@@ -37,6 +37,10 @@ use crate::snapshot::Snapshot;
 use crate::snapshot_transfer::{ChunkToSend, ChunkWindow, OutgoingSnapshot};
 use crate::types::{Index, Round, ServerId, Time};
 
+/// Number of election timeouts for which a follower that is recovering from a snapshot may be
+/// silent, before the leader stops keeping entries for it. Restoring a large snapshot takes time.
+const RECOVERY_TIMEOUTS: u64 = 20;
+
 /// The way in which the leader replicates to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
@@ -131,6 +135,8 @@ pub struct Progress {
     /// abandoned requests.
     reset_round: Round,
     snapshot: Option<OutgoingSnapshot>,
+    /// Whether the follower was sent a snapshot, and has not been seen at the commit index since.
+    is_recovering: bool,
     catch_up: CatchUp,
 }
 
@@ -198,6 +204,7 @@ impl Progress {
             acked_round: Round(0),
             reset_round: Round(0),
             snapshot: None,
+            is_recovering: false,
             catch_up: CatchUp::start(last, now),
         }
     }
@@ -509,6 +516,35 @@ impl Progress {
         self.next_index = snapshot.last.index.next();
         self.reset(Mode::Snapshot);
         self.snapshot = Some(OutgoingSnapshot::new(snapshot, self.last_heard));
+        self.is_recovering = true;
+    }
+
+    /// Returns the index after which the follower needs entries, if it is receiving a snapshot or
+    /// catching up after one. `timeout_us` is the maximum election timeout.
+    pub(crate) fn recovery_index(&self, now: Time, timeout_us: u64) -> Option<Index> {
+        let grace_us = timeout_us.saturating_mul(RECOVERY_TIMEOUTS);
+        let (index, until) = match &self.snapshot {
+            Some(outgoing) if outgoing.is_answered => (
+                outgoing.snapshot.last.index,
+                outgoing.last_heard.after_us(grace_us),
+            ),
+            // The follower may be down. Once it is silent, it is offered the newest snapshot.
+            Some(outgoing) => (
+                outgoing.snapshot.last.index,
+                self.last_heard.after_us(timeout_us),
+            ),
+            // Entries that are in flight may have to be sent again.
+            None if self.is_recovering => (self.match_index, self.last_heard.after_us(grace_us)),
+            None => return None,
+        };
+        (now < until).then_some(index)
+    }
+
+    /// Ends the recovery from a snapshot if the follower has all entries up to `commit`.
+    pub(crate) fn review_recovery(&mut self, commit: Index) {
+        if self.match_index >= commit {
+            self.is_recovering = false;
+        }
     }
 
     /// Selects a chunk and records it as sent. It also serves as the heartbeat, if one is due.

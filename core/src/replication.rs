@@ -186,6 +186,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             // The new configuration may have a smaller quorum, which can commit pending entries.
             self.advance_commit();
         }
+
+        self.trim_full_log();
         position
     }
 
@@ -209,12 +211,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Makes each follower that has fallen behind catch up again before it can be promoted.
+    /// Makes each follower that has fallen behind catch up again before it can be promoted, and
+    /// notices those that have recovered from a snapshot.
     fn review_catch_up(&mut self) {
         let last = self.log.last().index;
         if let RoleState::Leader(leader) = &mut self.role {
             for follower in &mut leader.followers {
                 follower.review_catch_up(self.now, last, self.config.election_timeout_max_us);
+                follower.review_recovery(self.commit);
             }
         }
     }

@@ -634,6 +634,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         if was == Role::Leader {
             self.reset_election_timer(TimerReason::SteppedDown);
+            self.trim_log();
         }
     }
 

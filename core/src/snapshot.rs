@@ -19,6 +19,10 @@
 //! entry 40. Entry 41 no longer exists, so the leader sends the snapshot and then continues with
 //! entry 101.
 //!
+//! Clients keep writing during the transfer. If the leader compacted entry 101 meanwhile, the
+//! follower would need another snapshot, and then another. Within its limits, the leader therefore
+//! keeps those entries until the follower has caught up.
+//!
 //! The application owns the snapshot data, and the server only passes individual chunks through.
 //! The `snapshot_transfer` module decides which chunk to send next.
 
@@ -159,7 +163,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// `index` must be the last index that the state machine had actually applied. If entries are
     /// applied on another thread, that can be lower than [`Server::last_applied`]. The covered
     /// entries are removed from the log, except for up to
-    /// [`trailing_entries`](crate::Config::trailing_entries) of the newest.
+    /// [`trailing_entries`](crate::Config::trailing_entries) of the newest. A leader also keeps
+    /// those that a follower needs after a snapshot, within
+    /// [`max_trailing_bytes`](crate::Config::max_trailing_bytes).
     ///
     /// Keep the data of the snapshots in [`Server::snapshots_in_use`], and of any that you are
     /// still creating. The previous snapshot stays in use until the write with
@@ -205,7 +211,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
 
         // Queue the write first, so that nothing has changed if the queue is full.
-        let to = compaction_index(&self.log, index, &self.config);
+        let to = self.compaction_index_for_followers(index);
         let write = SnapshotWrite::Taken(Arc::clone(&snapshot));
         self.queue_snapshot_write(write, Some(to))
             .ok_or(SnapshotError::DiskBusy)?;
@@ -220,12 +226,40 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(snapshot)
     }
 
-    /// Drops the trailing entries that lowered limits no longer allow, if the log is full. It would
-    /// otherwise stay full, because another snapshot needs another entry.
+    /// Returns the index up to which a snapshot at `covered` compacts the log, sparing the entries
+    /// of each follower that is recovering from an earlier snapshot.
+    fn compaction_index_for_followers(&self, covered: Index) -> Index {
+        let config = &self.config;
+        // Keeping only some of a follower's entries would not save it another snapshot.
+        let can_keep_all_after = |&index: &Index| {
+            (self.log.base().index..covered).contains(&index)
+                && self.log.last().index.0.saturating_sub(index.0) < config.max_log_entries
+                && self.log.command_bytes(index.next(), covered) <= config.max_trailing_bytes
+        };
+
+        self.followers()
+            .iter()
+            .filter_map(|follower| {
+                follower.recovery_index(self.now, config.election_timeout_max_us)
+            })
+            .filter(can_keep_all_after)
+            .fold(compaction_index(&self.log, covered, config), Index::min)
+    }
+
+    /// [Trims](Self::trim_log) the log if it is full. It could otherwise stay full, because another
+    /// snapshot needs another entry.
+    #[inline]
     pub(crate) fn trim_full_log(&mut self) {
-        if self.log.len() >= self.config.max_log_entries
-            && let Some(snapshot) = &self.snapshot
-        {
+        if self.log.len() >= self.config.max_log_entries {
+            self.trim_log();
+        }
+    }
+
+    /// Drops the entries that were kept for followers, and the trailing entries that lowered limits
+    /// no longer allow. They stay on the disk until the next snapshot.
+    #[cold]
+    pub(crate) fn trim_log(&mut self) {
+        if let Some(snapshot) = &self.snapshot {
             let to = compaction_index(&self.log, snapshot.last.index, &self.config);
             self.log.compact(to);
             self.configurations.compact(to);

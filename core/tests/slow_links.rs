@@ -2,10 +2,10 @@
 //!
 //! The sizes are realistic, because needless copies of the simulator's tiny data fill no link.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use proptest::prelude::*;
-use raftworks_core::{Body, Config, Index, ServerId, Time};
+use raftworks_core::{Body, Config, Index, Round, ServerId, Time};
 
 use crate::common::{Host, TestMessage, accepted, saved, voters};
 use crate::properties::data_bytes;
@@ -29,6 +29,39 @@ impl Backlog {
             Backlog::Entries { count, bytes_each } => count * bytes_each,
         }
     }
+}
+
+/// Steady writes, and the snapshots that the leader takes of them.
+#[derive(Clone, Copy, Debug)]
+struct Load {
+    interval_us: u64,
+    bytes_each: u64,
+    entries_per_snapshot: u64,
+}
+
+impl Load {
+    /// Commits a write with the help of server 2, and takes a snapshot if one is due.
+    fn write(self, leader: &mut Host) {
+        let index = leader.propose(&vec![0; self.bytes_each as usize]).index;
+        leader.flush();
+        leader.receive(2, 1, accepted(index.0));
+
+        let snapshot = leader.server.snapshot().unwrap();
+        if index.0 >= snapshot.last.index.0 + self.entries_per_snapshot {
+            leader
+                .server
+                .snapshot_taken(index, snapshot.size_bytes)
+                .unwrap();
+        }
+        assert!(leader.server.log().len() <= leader.server.config().max_log_entries);
+    }
+}
+
+struct Outcome {
+    end: Time,
+    data_bytes_sent: u64,
+    /// Number of snapshots that the follower installed.
+    snapshots: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -92,6 +125,7 @@ struct Case {
     mbit_per_s: u64,
     /// Duration of each of the follower's writes.
     write_us: u64,
+    load: Option<Load>,
 }
 
 impl Case {
@@ -117,9 +151,9 @@ impl Case {
         leader
     }
 
-    /// Runs until the leader knows that the follower has caught up. Returns the time and the number
-    /// of data bytes sent.
-    fn run(&self, fault: Option<Fault>) -> (Time, u64) {
+    /// Runs until the leader knows that the follower has caught up. Under load, that means that
+    /// it also has the entries that were written while it received the backlog.
+    fn run(&self, fault: Option<Fault>) -> Outcome {
         let start_follower = |disk, now| {
             let config = Config {
                 id: ServerId(3),
@@ -135,20 +169,39 @@ impl Case {
             ..Link::default()
         });
         let last = leader.server.log().last().index;
+        let mut goal = None;
+        let mut next_write = self.load.map(|load| Time(load.interval_us));
+        let mut snapshots = BTreeSet::new();
         let mut write_ends = VecDeque::new();
         let mut pending_fault = fault;
         let mut now = Time(0);
 
         loop {
-            // Without a fault, server 2 is down, so that CheckQuorum depends on the slow follower.
+            // Without a fault or load, server 2 is down, so CheckQuorum depends on the follower.
             replies.deliver(now, &mut leader);
             if fault.is_some() {
                 leader.receive(2, 1, accepted(last.0));
             }
+            if let Some(load) = self.load
+                && next_write == Some(now)
+            {
+                load.write(&mut leader);
+                next_write = Some(now.after_us(load.interval_us));
+            }
             leader.flush();
             assert!(leader.server.is_leader(), "deposed at {now:?}");
-            if leader.server.followers()[1].match_index() == last {
-                return (now, requests.data_bytes_sent);
+
+            let progress = &leader.server.followers()[1];
+            snapshots.extend(follower.server.snapshot().map(|snapshot| snapshot.last));
+            if progress.match_index() >= last {
+                goal.get_or_insert(leader.server.log().last().index);
+            }
+            if goal.is_some_and(|goal| progress.match_index() >= goal) {
+                return Outcome {
+                    end: now,
+                    data_bytes_sent: requests.data_bytes_sent,
+                    snapshots: snapshots.len(),
+                };
             }
             for message in leader
                 .sent
@@ -192,6 +245,7 @@ impl Case {
                 requests.next_arrival(),
                 replies.next_arrival(),
                 write_ends.front().copied(),
+                next_write,
             ];
             now = events.into_iter().flatten().min().unwrap();
             assert!(now < TIME_LIMIT, "unfinished after an hour");
@@ -235,14 +289,44 @@ prop_compose! {
         config.election_timeout_min_us = timeout_us;
         config.election_timeout_max_us = 2 * timeout_us;
 
-        Case { config, backlog, mbit_per_s, write_us: write_ms * 1_000 }
+        Case { config, backlog, mbit_per_s, write_us: write_ms * 1_000, load: None }
+    }
+}
+
+prop_compose! {
+    /// Generates snapshot transfers during which writes take less than a third of the link.
+    fn loaded_cases()(
+        case in cases(),
+        kib in up_to_power(12),
+        interval_ms in 5..100_u64,
+        bytes_each in up_to_power(7),
+        entries_per_snapshot in up_to_power(6),
+    ) -> Case {
+        let load = Load { interval_us: interval_ms * 1_000, bytes_each, entries_per_snapshot };
+        Case { backlog: Backlog::Snapshot { bytes: kib << 10 }, load: Some(load), ..case }
     }
 }
 
 proptest! {
     #[test]
+    fn follower_needs_one_snapshot_under_steady_writes(case in loaded_cases()) {
+        prop_assert_eq!(case.run(None).snapshots, 1);
+    }
+
+    #[test]
+    fn follower_catches_up_after_a_fault_under_steady_writes(
+        case in loaded_cases(),
+        fault in prop::sample::select(
+            &[Fault::SteadyLoss, Fault::LostWindow, Fault::LostLastReply, Fault::Restart][..]
+        ),
+    ) {
+        // A fault can silence the follower before its first reply, so that nothing is kept for it.
+        prop_assert!(case.run(Some(fault)).snapshots <= 2);
+    }
+
+    #[test]
     fn link_that_loses_nothing_carries_little_more_than_the_backlog(case in cases()) {
-        let (_, bytes_sent) = case.run(None);
+        let bytes_sent = case.run(None).data_bytes_sent;
 
         let needed = case.backlog.bytes();
         let allowed = match case.backlog {
@@ -259,7 +343,7 @@ proptest! {
             &[Fault::SteadyLoss, Fault::LostWindow, Fault::LostLastReply, Fault::Restart][..]
         ),
     ) {
-        let (_, bytes_sent) = case.run(Some(fault));
+        let bytes_sent = case.run(Some(fault)).data_bytes_sent;
         prop_assert!(bytes_sent >= case.backlog.bytes());
     }
 }
@@ -271,11 +355,135 @@ fn recommended_settings_send_a_large_snapshot_at_the_speed_of_a_slow_link() {
         backlog: Backlog::Snapshot { bytes: 64 * MIB },
         mbit_per_s: 8,
         write_us: 1_000,
+        load: None,
     };
 
-    let (end, bytes_sent) = case.run(None);
+    let Outcome {
+        end,
+        data_bytes_sent,
+        ..
+    } = case.run(None);
 
     // The data alone takes 67.1 seconds.
-    assert_eq!(bytes_sent, 64 * MIB);
+    assert_eq!(data_bytes_sent, 64 * MIB);
     assert!(end < Time(68_000_000), "{end:?}");
+}
+
+#[test]
+fn follower_catches_up_under_load_at_the_speed_of_its_link() {
+    for (trailing_entries, entries_per_snapshot, writes_per_s, mbit_per_s) in [
+        (5_000, 5_000, 2_000, 100),
+        (5_000, 5_000, 500, 20),
+        // The settings of the example store.
+        (500, 1_000, 300, 100),
+    ] {
+        let case = Case {
+            config: Config {
+                trailing_entries,
+                ..Config::recommended(ServerId(1))
+            },
+            backlog: Backlog::Snapshot { bytes: 64 * MIB },
+            mbit_per_s,
+            write_us: 1_000,
+            load: Some(Load {
+                interval_us: 1_000_000 / writes_per_s,
+                bytes_each: 100,
+                entries_per_snapshot,
+            }),
+        };
+
+        let Outcome { end, snapshots, .. } = case.run(None);
+
+        let limit_us = 64 * MIB * 8 / mbit_per_s;
+        assert_eq!(snapshots, 1, "{case:?}");
+        assert!(end.0 <= limit_us * 11 / 10, "{end:?} in {case:?}");
+    }
+}
+
+/// A load under which the leader compacts every entry that it does not keep for a follower.
+const COMPACTING: Load = Load {
+    interval_us: 0,
+    bytes_each: 10,
+    entries_per_snapshot: 1,
+};
+
+/// Returns a leader with an empty log after a snapshot at index 2, which server 3 is receiving.
+fn leader_in_transfer(configure: fn(&mut Config)) -> Host {
+    let mut config = Config::new(ServerId(1));
+    configure(&mut config);
+    let case = Case {
+        config,
+        backlog: Backlog::Snapshot { bytes: MIB },
+        mbit_per_s: 1,
+        write_us: 0,
+        load: None,
+    };
+    let mut leader = case.leader();
+    leader.time_out();
+    leader.flush();
+
+    let last = leader.server.snapshot().unwrap().last;
+    let reply = Body::InstallSnapshotReply {
+        last,
+        received: 1,
+        installed: false,
+        round: Round(0),
+    };
+    leader.receive(3, 1, reply);
+    leader
+}
+
+/// Returns the length of the log after each of `count` writes.
+fn log_lengths(leader: &mut Host, count: usize) -> Vec<u64> {
+    let write = |_| {
+        COMPACTING.write(leader);
+        leader.server.log().len()
+    };
+    (0..count).map(write).collect()
+}
+
+#[test]
+fn kept_entries_are_released_at_a_limit_and_cause_no_refusal() {
+    let mut leader = leader_in_transfer(|config| config.max_log_entries = 4);
+    assert_eq!(log_lengths(&mut leader, 3), [1, 2, 3]);
+    for _ in 0..4 {
+        leader.propose(b"without a snapshot");
+    }
+    assert_eq!(leader.server.log().len(), 4);
+
+    let mut leader = leader_in_transfer(|config| config.max_trailing_bytes = 30);
+    assert_eq!(log_lengths(&mut leader, 5), [1, 2, 3, 0, 0]);
+}
+
+#[test]
+fn entries_are_kept_only_until_the_follower_has_caught_up() {
+    let mut leader = leader_in_transfer(|_| {});
+    assert_eq!(log_lengths(&mut leader, 3), [1, 2, 3]);
+
+    leader.receive(3, 1, accepted(4));
+    leader.time_out();
+    assert_eq!(log_lengths(&mut leader, 1), [2]);
+
+    leader.receive(3, 1, accepted(6));
+    leader.time_out();
+    assert_eq!(log_lengths(&mut leader, 1), [0]);
+}
+
+#[test]
+fn kept_entries_outlast_a_short_silence_but_not_a_long_one() {
+    let mut leader = leader_in_transfer(|_| {});
+    leader.now = leader.now.after_us(5_000_000);
+    assert_eq!(log_lengths(&mut leader, 2), [1, 2]);
+
+    leader.now = leader.now.after_us(1_000_000);
+    assert_eq!(log_lengths(&mut leader, 1), [0]);
+}
+
+#[test]
+fn deposed_leader_releases_the_kept_entries() {
+    let mut leader = leader_in_transfer(|_| {});
+    assert_eq!(log_lengths(&mut leader, 2), [1, 2]);
+
+    leader.receive(2, 2, accepted(0));
+    assert_eq!(leader.server.log().len(), 0);
 }

@@ -198,9 +198,10 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
     let id = config.id;
     let own = |key: &str| line.option(&format!("{key}-{id}")).or(line.option(key));
 
-    let limits: [(&str, &mut u64); 10] = [
+    let limits: [(&str, &mut u64); 11] = [
         ("batch", &mut config.max_entries_per_message),
         ("trailing", &mut config.trailing_entries),
+        ("trailing-bytes", &mut config.max_trailing_bytes),
         ("chunk", &mut config.snapshot_chunk_bytes),
         ("uncommitted", &mut config.max_uncommitted_entries),
         ("uncommitted-bytes", &mut config.max_uncommitted_bytes),

@@ -66,7 +66,9 @@ fn polls_are_not_delayed_in_the_recovery_phase() {
 
 #[test]
 fn api_fuzzing_varies_restarts_and_snapshots() {
-    let variations = |options| {
+    let variations = |options: &str| {
+        // Entries that a leader keeps for a follower would look like a skipped compaction.
+        let options = &format!("{options}option limit trailing-bytes 1\n");
         let mut seen = BTreeSet::new();
         for seed in 0..8 {
             let world = run(options, seed, |world| {

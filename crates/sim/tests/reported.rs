@@ -65,6 +65,7 @@ scenario_tests! {
     followers_queue_for_snapshots: "waits-for-its-snapshot",
     old_replies_do_not_strand_a_server_that_rejoins: "old-reply-after-rejoining",
     trailing_entries_never_fill_the_log: "trailing-entries-above-the-limits",
+    new_server_is_promoted_under_steady_writes: "new-server-under-load",
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use raftworks_core::{
-    Config, Entry, HardState, Index, Install, Position, SnapshotWrite, Time, Write, WriteId,
+    Config, Entry, HardState, Index, Install, Mode, Position, SnapshotWrite, Time, Write, WriteId,
 };
 use raftworks_sim::Disk;
 use raftworks_sim::host::{CoreNode, NodeReply};
@@ -172,13 +172,27 @@ impl Monitor {
     fn keeps_trailing_entries(&self, step: &Step<'_>, covered: Index) -> bool {
         let config = &self.config;
         let lowest = Index(covered.0.saturating_sub(config.trailing_entries)).max(step.before.base);
+        let base = step.after.base;
+
+        // A leader may keep more, but only what a follower needs next, and within its limits.
+        if base < lowest {
+            let is_needed = step.node.followers().any(|follower| match follower.mode {
+                Mode::Snapshot => follower.next_index == base.next(),
+                _ => follower.match_index == base,
+            });
+            let log = step.node.log();
+            return is_needed
+                && log.len() < config.max_log_entries
+                && size_bytes(log.range(base, covered)) <= config.max_trailing_bytes;
+        }
+
         // Simulated commands are too small to reach the default limit on bytes.
         if config.max_trailing_bytes >= Config::new(config.id).max_trailing_bytes {
-            return step.after.base == lowest;
+            return base == lowest;
         }
 
         let bytes = size_bytes(step.node.log().range(lowest, covered));
-        (lowest..=covered).contains(&step.after.base) && bytes <= config.max_trailing_bytes
+        base <= covered && bytes <= config.max_trailing_bytes
     }
 
     fn on_written(&mut self, first: WriteId, last: WriteId) {
