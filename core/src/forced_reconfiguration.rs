@@ -26,8 +26,9 @@ const SKIPPED_TERMS: u64 = 1000;
 impl<C> Saved<C> {
     /// Returns the position of the last entry, taking the snapshot into account.
     ///
-    /// Of two servers, the one with the greater position has every entry that the other knows to be
-    /// committed (§5.4.1).
+    /// Among an election quorum, the server with the greatest position has every committed entry
+    /// (§5.4.1). Among fewer servers, it is only the best guess, and can lack an entry that another
+    /// of them has applied, as with the logs of Figure 8.
     pub fn last(&self) -> Position {
         let covered = self
             .snapshot
@@ -58,12 +59,13 @@ impl<C> Saved<C> {
     ///
     /// This is a last resort for when **a quorum is permanently lost**, so that the cluster can
     /// neither elect a leader nor commit. **Committed entries can be lost**, including writes
-    /// already acknowledged to clients, if only the missing servers have them. Repair those servers
-    /// if you can. Otherwise:
+    /// already acknowledged to clients. Only the chosen server's log is kept, and even the most
+    /// up-to-date survivor can lack an entry that another survivor has applied. Repair the missing
+    /// servers if you can. Otherwise:
     ///
     /// 1. Make sure that the missing servers stay down. If a quorum of them returned, it would
     ///    elect its own leader and cause split brain.
-    /// 2. Stop the surviving servers and choose the one with the [most up-to-date
+    /// 2. Stop the surviving servers and copy their disks. Choose the one with the [most up-to-date
     ///    log](Saved::last). It must be able to lead, because the new entry will put its log ahead
     ///    of all others.
     /// 3. Call this method for that server only, and persist the write, including its

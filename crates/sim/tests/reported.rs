@@ -69,6 +69,17 @@ scenario_tests! {
 }
 
 #[test]
+fn newest_survivor_can_lack_an_entry_that_another_has_applied() {
+    let outcome = play(include_str!(
+        "reported/newest-survivor-lacks-a-committed-entry.raft"
+    ));
+    for verdict in outcome.expectations {
+        assert!(verdict.holds, "{}: {}", verdict.text, verdict.detail());
+    }
+    assert_eq!(outcome.skipped, [""; 0]);
+}
+
+#[test]
 fn campaign_action_skips_pre_vote() {
     let text = "servers 3\noption pre-vote on\nuntil 1s\nat 10ms timeout 1\nat 500ms campaign 2\n\
                 expect leader 2 by 700ms\n";

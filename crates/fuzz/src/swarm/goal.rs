@@ -1,7 +1,7 @@
 //! Decides which failures of a run count.
 //!
-//! A configuration that is forced on a server without the newest log may lose committed entries.
-//! The operator accepts that risk, so neither the loss nor its consequences are bugs.
+//! Forcing a configuration on a server loses the committed entries that the server lacks. The
+//! operator accepts that risk, so neither the loss nor its consequences are bugs.
 
 use std::ops::RangeInclusive;
 
