@@ -37,7 +37,7 @@ pub struct Config {
     ///
     /// The paper suggests 150 ms. Allow at least ten times the duration of a round trip and a disk
     /// write, or elections may keep timing out without a winner. For example, a disk that takes 200
-    /// ms per write needs a timeout of a second or more.
+    /// ms per write needs a timeout of two seconds or more.
     ///
     /// A follower hears nothing while a message is being transmitted, so also allow three times the
     /// transmission time of the largest message on the slowest link. At 8 Mbit/s, a snapshot chunk

@@ -54,8 +54,8 @@ pub enum Output<C> {
     /// Apply this inclusive range of [`Server::log`](crate::Server::log) to the state machine, in
     /// order.
     ///
-    /// The entries are committed and locally durable. Read them before the next call to
-    /// [`Server::snapshot_taken`](crate::Server::snapshot_taken), which may compact them.
+    /// The entries are committed and locally durable. Read them before you pass the server another
+    /// input, because taking or receiving a snapshot may remove them from the log.
     Apply {
         /// Index of the first entry to apply.
         first: Index,

@@ -51,8 +51,9 @@ pub enum Mode {
     Replicate,
     /// The follower needs compacted entries, so the leader is sending it a snapshot.
     Snapshot,
-    /// The follower has lost entries that it acknowledged, so its acknowledgments are ignored. It
-    /// receives only heartbeats until it is [readmitted](crate::Server::readmit).
+    /// The follower has lost entries that it acknowledged, so it no longer counts toward commits.
+    /// Its replies still confirm leadership, for reads and CheckQuorum. It receives only heartbeats
+    /// until it is [readmitted](crate::Server::readmit).
     Regressed,
 }
 
@@ -483,7 +484,7 @@ impl Progress {
         self.mode != Mode::Regressed && round > self.match_round && probed <= self.match_index
     }
 
-    /// Stops counting the follower's acknowledgments.
+    /// Stops counting the follower toward commits.
     pub(crate) fn regress(&mut self) {
         self.match_index = Index::ZERO;
         self.reset(Mode::Regressed);

@@ -1,4 +1,4 @@
-//! Keeps a slow disk from preventing elections or deposing a leader.
+//! Keeps one server's slow disk from preventing elections or deposing a leader.
 //!
 //! Raft assumes that a disk write is much shorter than an election timeout (§5.6). Two rules cover
 //! a server for which that is not true:
@@ -10,8 +10,10 @@
 //! 2. **With CheckQuorum, a follower with a slow write also acknowledges what is already durable.**
 //!    Otherwise its held replies would depose a leader that it can reach.
 //!
-//! For example, suppose that election timeouts are 150 to 300 ms and that every write takes 400 ms.
-//! A candidate waits 400 ms for its own vote to become durable, and only then starts its timeout.
+//! For example, suppose that election timeouts are 150 to 300 ms and that one server's writes take
+//! 400 ms. As a candidate, it waits 400 ms for its own vote to become durable, and only then starts
+//! its timeout. If the voters' disks are that slow too, their votes arrive too late and no
+//! candidate wins. Raise the election timeout in that case.
 //!
 //! A leader does not watch its own disk. If that disk hangs, the leader cannot apply entries, but
 //! its heartbeats still prevent an election. The application must then stop the server or

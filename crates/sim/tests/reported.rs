@@ -66,6 +66,8 @@ scenario_tests! {
     old_replies_do_not_strand_a_server_that_rejoins: "old-reply-after-rejoining",
     trailing_entries_never_fill_the_log: "trailing-entries-above-the-limits",
     new_server_is_promoted_under_steady_writes: "new-server-under-load",
+    regressed_follower_still_confirms_leadership: "regressed-follower-confirms-a-read",
+    disks_slower_than_the_timeout_elect_no_leader: "all-disks-slower-than-the-timeout",
 }
 
 #[test]

@@ -151,7 +151,7 @@ impl<'a> QuorumAnalysis<'a> {
             return false;
         }
 
-        // A leader no longer counts a follower that lost entries after acknowledging them.
+        // A follower that lost entries after acknowledging them no longer counts toward commits.
         let leader = self.world.host(from);
         let progress = leader.and_then(|leader| leader.node().follower(server));
         let has_regressed = progress.is_some_and(|progress| progress.mode == Mode::Regressed);

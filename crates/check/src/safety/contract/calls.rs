@@ -173,7 +173,8 @@ fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
         malformed.push(append(Position { term, index }, commit, next_term));
     }
 
-    // No follower has more entries than its leader, and a term has only one leader (§5.2).
+    // No follower acknowledges more entries than its leader has, and a term has only one leader
+    // (§5.2).
     if node.is_leader() {
         let match_index = last.index.next();
         let body = Body::AppendEntriesAccepted {

@@ -30,7 +30,7 @@ pub struct CallPanel {
     pub server: ServerId,
     /// The handler, as named in the learner's language.
     pub handler: String,
-    /// A line such as "Server 2 ran `onAppendEntries` at 382 ms".
+    /// A line such as "S2 ran `onAppendEntries` at 382 ms".
     pub title: Text,
     /// The arguments, the return value and the calls to our API.
     pub rows: Vec<PanelRow>,
