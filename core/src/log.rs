@@ -161,8 +161,8 @@ impl<C> Log<C> {
     /// [`Log::base`] if the log has no such entry.
     ///
     /// Entries after that position cannot match a log that has `term` at `index`. Leader and
-    /// follower both use this to skip a whole term for each rejected AppendEntries (§5.3, last
-    /// paragraph).
+    /// follower both use this to skip a whole term for each rejected AppendEntries, a variant of
+    /// the optimization in §5.3.
     pub fn last_at_most(&self, index: Index, term: Term) -> Position {
         let mut low = self.base.index.0;
         let mut high = index.min(self.last.index).0;

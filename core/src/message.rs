@@ -99,7 +99,7 @@ pub enum Body<C> {
         /// Position of the candidate's last log entry (§5.4.1).
         last: Position,
         /// Whether the election is part of a leadership transfer, which overrides leader stickiness
-        /// (dissertation 3.10).
+        /// (dissertation 4.2.3).
         transfer: bool,
     },
     /// The reply to RequestVote.

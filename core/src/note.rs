@@ -461,8 +461,8 @@ pub enum TimerReason {
     /// The server stepped down as leader.
     SteppedDown,
     /// The server is not a voter according to its own log, but a candidate with an older log
-    /// requested its vote. It starts campaigning, because it may be the only server that can win
-    /// (dissertation 4.2.2).
+    /// requested its vote. It starts campaigning, because it may be the only server that can win.
+    /// This is in neither the paper nor the dissertation.
     CountedAsVoter,
     /// The server's vote for itself does not count, and it blocked a candidate whose log is at
     /// least as up to date. The server delays its next election to let that candidate win.

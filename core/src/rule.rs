@@ -139,8 +139,8 @@ rules! {
         /// A new leader resets matchIndex to 0 for every follower (Figure 2). Without this
         /// rule, a re-elected leader relies on acknowledgments from its earlier term.
         ForgetMatch = "forget-match",
-        /// The leader ignores stale refusals, and always keeps nextIndex above matchIndex
-        /// (§5.3). Without this rule, a delayed rejection makes the leader resend acknowledged
+        /// The leader ignores stale refusals, and always keeps nextIndex above matchIndex (follows
+        /// from §5.3). Without this rule, a delayed rejection makes the leader resend acknowledged
         /// entries.
         IgnoreOldRefusals = "ignore-old-refusals",
         /// After a refusal, the leader lowers nextIndex until the consistency check passes
@@ -207,9 +207,9 @@ rules! {
         /// The leader gives up its lease when it transfers leadership (dissertation 6.4.1).
         /// Without this rule, the old leader serves reads while the new leader commits writes.
         LeaseEndsWithTransfer = "lease-ends-with-transfer",
-        /// With lease reads enabled, a restarted server waits one election timeout before it
-        /// votes (dissertation 6.4.1). Without this rule, a new leader can be elected while the
-        /// old leader's lease is still valid.
+        /// With lease reads enabled, a restarted server waits one election timeout before it votes
+        /// (follows from dissertation 6.4.1). Without this rule, a new leader can be elected while
+        /// the old leader's lease is still valid.
         LeaseOutlivesRestart = "lease-outlives-restart",
     }
     /// Membership changes and snapshots.
@@ -236,8 +236,8 @@ rules! {
         /// When a snapshot replaces the log, the server also discards the configurations in
         /// that log (§7). Without this rule, an uncommitted configuration stays in effect.
         SnapshotDropsConfiguration = "snapshot-drops-configuration",
-        /// A follower ignores a snapshot that ends at or before its commit index (§7). Without
-        /// this rule, a delayed snapshot erases entries that the follower has acknowledged.
+        /// A follower ignores a snapshot that ends at or before its commit index (follows from §7).
+        /// Without this rule, a delayed snapshot erases entries that the follower has acknowledged.
         NewerSnapshots = "newer-snapshots",
         /// A server that is being removed can still start elections until its removal is
         /// committed (dissertation 4.2.2). Without this rule, the cluster can be left with no

@@ -146,7 +146,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
     /// every restart, so that a delayed reply to an old read cannot be mistaken for the reply to a
     /// new one.
     ///
-    /// As in Figure 2, the server starts as a follower with no known leader. Its commit index
+    /// The server starts as a follower (§5.2, Figure 4), with no known leader. Its commit index
     /// starts at the end of the snapshot or at [`Saved::applied`], whichever is higher.
     ///
     /// # Errors

@@ -15,7 +15,8 @@ pub enum Rule {
     /// (§5.3). Without this rule, the next entry reuses the same index and term.
     KeepUnwritten,
     /// A server that finds a corrupt log record refuses to start instead of truncating its log
-    /// (Figure 2). Without this rule, the server loses entries that it has acknowledged.
+    /// (Protocol-Aware Recovery, FAST 2018). Without this rule, the server loses entries that it
+    /// has acknowledged.
     DetectCorruption,
     /// A command is applied only once, even if the client retries it (§8; dissertation §6.3).
     /// Without this rule, a retried command takes effect twice.

@@ -11,7 +11,7 @@ use crate::t;
 pub struct RuleText {
     /// The rule in one sentence.
     pub sentence: &'static str,
-    /// The section of the paper or dissertation that states the rule.
+    /// The source that states or implies the rule, usually a section of the paper or dissertation.
     pub section: &'static str,
     /// Search keywords: the symptoms of disabling the rule.
     pub keywords: &'static str,
