@@ -33,9 +33,10 @@
 //! ```
 //!
 //! The leader sends entry 5, naming index 4 and term 3 as the previous entry. The follower has term
-//! 2 there, so it rejects the request. The leader retries with entries 3 to 5, naming index 2 and
-//! term 1. That matches, so the follower deletes its entries 3 to 6 and appends the leader's. Once
-//! they are durable, it acknowledges index 5.
+//! 2 there, so it rejects the request. In Figure 2, the leader would back up by one entry. Here the
+//! rejection reports term 2, which rules out both of the leader's entries from term 3. The leader
+//! retries with entries 3 to 5, naming index 2 and term 1. That matches, so the follower deletes
+//! its entries 3 to 6 and appends the leader's. Once they are durable, it acknowledges index 5.
 //!
 //! # Invalid messages
 //!

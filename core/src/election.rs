@@ -77,7 +77,7 @@ struct Tally {
 impl Tally {
     fn new(config: &Config, configuration: &Configuration, replies: &[VoteReply]) -> Tally {
         // A winner needs a quorum (§5.2). In a joint configuration, it needs one in each set of
-        // voters (§6).
+        // voters (§6). `wins_without_majority` is `false` unless a rule has been disabled.
         let has_vote = |id| {
             replies
                 .iter()
@@ -432,6 +432,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
 
         self.reply_to_vote(candidate, term, refusal);
+
+        // These two steps are not in the paper. They affect only a server that is not a voter.
         self.yield_to_rival(refusal, last);
         self.consider_campaigning(refusal);
     }

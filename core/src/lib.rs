@@ -251,8 +251,28 @@
 //! | Linearizable reads | `read.rs`, `round.rs` | §8; dissertation 6.4 |
 //! | Leadership transfer | `transfer.rs` | dissertation 3.10 |
 //!
-//! On a first reading, treat every call of `rule_enabled` as `true`. It is `false` only when the
-//! `ablation` feature has disabled a [`Rule`].
+//! For basic Raft, read six functions in this order: `start_election`, `on_request_vote` and
+//! `become_leader` in `election.rs`, `send_append` in `replication.rs`, `on_append_entries` in
+//! `append.rs`, and `advance_commit` in `replication.rs`.
+//!
+//! On a first reading, treat `rule_enabled` and `raft_guarantees_hold` as `true`, and skip
+//! `ablation.rs`. They matter only once the `ablation` feature has disabled a [`Rule`].
+//!
+//! ## Departures from the paper
+//!
+//! Apart from the options in [`Config`], these are the main differences:
+//!
+//! - Messages wait for the disk, but the server does not (`durability.rs`). An election timeout
+//!   does not expire while the server's vote is being written (`slow_disk.rs`).
+//! - The leader pipelines AppendEntries (`progress.rs`). After a rejection, it uses the follower's
+//!   hint to back up by whole terms instead of one entry ([`Log::last_at_most`]).
+//! - A vote request can make a non-voter campaign (`consider_campaigning`) or delay its next
+//!   election (`yield_to_rival`), so that an unfinished membership change does not block elections.
+//! - A follower ignores a snapshot that ends at or before its commit index. When it installs one,
+//!   it restores the state machine even if it keeps its log, unlike step 6 of Figure 13.
+//! - A server rejects messages that no correct server could have sent (`check_message`). A follower
+//!   that has lost acknowledged entries no longer counts toward commits ([`Server::readmit`]).
+//! - An operator can replace the members without consensus ([`Saved::force_members`]).
 //!
 //! # Feature flags
 //!

@@ -16,20 +16,8 @@
 //! its vote. The next poll returns a write with the new term and vote, but no message. The reply
 //! appears only after the application reports that write as durable.
 //!
-//! # Reading beside the paper
-//!
-//! The rest of the algorithm is in further `impl` blocks, one module for each part:
-//!
-//! | Module | Part | Source |
-//! |---|---|---|
-//! | `election` | Leader election | §5.2, §5.4.1 |
-//! | `replication`, `progress` | Replicating and committing, on the leader | §5.3, §5.4.2 |
-//! | `append` | Replicating, on a follower | §5.3 |
-//! | `apply` | Applying committed entries | §5.3 |
-//! | `membership` | Membership changes | §6 |
-//! | `snapshot` | Log compaction | §7 |
-//! | `read`, `round` | Linearizable reads | §8, dissertation 6.4 |
-//! | `transfer` | Leadership transfer | dissertation 3.10 |
+//! The rest of the algorithm is in further `impl` blocks. "Reading the source" in `lib.rs` lists
+//! their files.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;

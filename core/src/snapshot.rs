@@ -633,6 +633,9 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Makes a completely received snapshot the current one (Figure 13, steps 5 to 8). The write
     /// of its last chunk must be the last one queued.
+    ///
+    /// Unlike step 6, this restores the state machine even if the log is kept, because it compacts
+    /// entries that have not been applied yet.
     fn install_snapshot(&mut self, snapshot: &Arc<Snapshot>, install: Install, leader: ServerId) {
         let last = snapshot.last;
         self.durability
