@@ -227,6 +227,7 @@
 //!
 //! # Operating a cluster
 //!
+//! - **Connections.** Use one ordered connection for each peer. See [`Message`].
 //! - **Memory.** The log stays in memory until a snapshot compacts it. [`Server::unload`] can evict
 //!   large commands earlier.
 //! - **Removing a server.** Shut the server down once [`Server::was_removed`] returns `true`, or

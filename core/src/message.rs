@@ -30,6 +30,10 @@ use crate::types::{Index, Position, ReadId, Round, ServerId, Term};
 ///
 /// The network may lose, delay, duplicate and reorder messages, but it must not forge or corrupt
 /// them.
+///
+/// Send all messages for one peer, including heartbeats and snapshot chunks, over one ordered
+/// connection. Reordering is safe, but the leader takes it for loss and sends the data again. If
+/// heartbeats regularly overtake data, a follower may never catch up.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message<C> {
