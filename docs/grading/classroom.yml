@@ -9,6 +9,12 @@ permissions:
   checks: write
   contents: read
 
+# Raftworks is not published yet. Name a Git repository with its source that the runner can read,
+# and the full hash of the commit to grade with.
+env:
+  RAFTWORKS_REPOSITORY: https://example.com/your-copy.git
+  RAFTWORKS_COMMIT: replace-with-a-commit-hash
+
 jobs:
   run-autograding-tests:
     runs-on: ubuntu-latest
@@ -20,10 +26,10 @@ jobs:
         uses: actions/cache@v4
         with:
           path: ~/.cargo/bin/raftworks
-          key: raftworks-0.1.0-${{ runner.os }}
+          key: raftworks-${{ env.RAFTWORKS_COMMIT }}-${{ runner.os }}
       - name: Install raftworks
         if: steps.cache.outputs.cache-hit != 'true'
-        run: cargo install --locked raftworks@0.1.0
+        run: cargo install --locked --git "$RAFTWORKS_REPOSITORY" --rev "$RAFTWORKS_COMMIT" raftworks
       - id: stage1
         uses: classroom-resources/autograding-command-grader@v1
         with:
