@@ -234,7 +234,40 @@ impl Capabilities {
             | Action::Readmit(_)
             | Action::Attack(_) => false,
             // The remaining actions need no declared feature.
-            _ => true,
+            Action::Crash(_)
+            | Action::Pause(_)
+            | Action::Resume(_)
+            | Action::Cut { .. }
+            | Action::Restore { .. }
+            | Action::SetLink { .. }
+            | Action::Partition(..)
+            | Action::Heal
+            | Action::Settle
+            | Action::SettleAll
+            | Action::Write { .. }
+            | Action::WriteOnce { .. }
+            | Action::Read { .. }
+            | Action::ReadOnce { .. }
+            | Action::Submit { .. }
+            | Action::CompareAndSet { .. }
+            | Action::SendAgain { .. }
+            | Action::Abandon(_)
+            | Action::StopRetrying
+            | Action::Load(_)
+            | Action::Release(_)
+            | Action::TakeOver
+            | Action::Fault(
+                Fault::Clog { .. }
+                | Fault::Unclog { .. }
+                | Fault::Flap { .. }
+                | Fault::Shape(_)
+                | Fault::Delay(..)
+                | Fault::Deliver(_)
+                | Fault::Crash { .. }
+                | Fault::Slow { .. }
+                | Fault::Backup(_)
+                | Fault::Clock { .. },
+            ) => true,
         }
     }
 
