@@ -512,6 +512,22 @@ fn a_challenge_is_checked_against_its_solution() {
     }
 }
 
+#[test]
+fn write_that_replaces_a_lost_entry_is_not_called_unapplied() {
+    let loss = "servers 3\nuntil 5s\nat 10ms timeout 1\nat 500ms isolate 3\n\
+                at 600ms write x=1 to 1\nat 700ms write x=2 to 1\n\
+                at 1s crash 1 2\nthen wipe 2\nthen restart 2\nthen heal\nat 3s write x=9 to 3\n";
+
+    // With a busy client, more entries differ than the checker lists as violations.
+    for client in ["", "client every 10ms outstanding 8\n"] {
+        let output = raftworks_with_stdin(&["run", "-"], &[client, loss].concat());
+        assert_stdout_contains(&output, "State Machine Safety");
+
+        let text = stdout(&output);
+        assert!(!text.contains("never applied"), "{text}");
+    }
+}
+
 mod slow {
     use super::*;
 
@@ -527,15 +543,4 @@ mod slow {
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
         assert_stderr_contains(&output, "limit of 5000000 events");
     }
-}
-
-#[test]
-fn a_write_that_replaces_a_lost_entry_is_not_simply_called_unapplied() {
-    let text = "servers 3\nuntil 5s\nat 10ms timeout 1\nat 500ms isolate 3\n\
-                at 600ms write x=1 to 1\nat 700ms write x=2 to 1\n\
-                at 1s crash 1 2\nthen wipe 2\nthen restart 2\nthen heal\nat 3s write x=9 to 3\n";
-    let output = raftworks(&["run", &file("lost-entry.raft", text.as_bytes())]);
-
-    assert_stdout_contains(&output, "x=9");
-    assert_stdout_contains(&output, "another entry had been applied first");
 }

@@ -34,6 +34,8 @@ pub(super) struct ResponseChecker {
     answered: Index,
     /// Commands that were applied before their clients sent them, which indicates a serious bug.
     premature: Vec<PrematureCommand>,
+    /// Lowest and highest index at which servers have applied different entries.
+    diverged: Option<(Index, Index)>,
 }
 
 /// A command that was applied although the history has no invocation of it.
@@ -216,6 +218,12 @@ impl ResponseChecker {
         }
     }
 
+    /// Records that a server has applied another entry at `index` than the reference store.
+    pub(super) fn on_divergence(&mut self, index: Index) {
+        let (first, last) = self.diverged.unwrap_or((index, index));
+        self.diverged = Some((first.min(index), last.max(index)));
+    }
+
     /// Undoes the effects of all entries after `kept`. Responses that clients have already received
     /// stay in the history.
     pub(super) fn discard_after(&mut self, kept: Index) {
@@ -318,7 +326,7 @@ impl ResponseChecker {
         // `seen` is the index of the state that the response has revealed to the client.
         let (seen, errors) = match (&record.invocation, &record.effect) {
             (Invocation::Read { .. }, _) => (index, received.check_read(key)),
-            (Invocation::Command(_), None) => (Index::ZERO, received.without_effect()),
+            (Invocation::Command(_), None) => (Index::ZERO, received.without_effect(self.diverged)),
             (Invocation::Command(_), Some(effect)) => {
                 self.answered = self.answered.max(effect.index);
                 (effect.index, received.check_command(key, effect))
@@ -395,7 +403,21 @@ impl ReceivedResponse<'_> {
         }
     }
 
-    fn without_effect(&self) -> ResponseErrors {
+    /// Reports a response to a command that the reference store has not applied.
+    fn without_effect(&self, diverged: Option<(Index, Index)>) -> ResponseErrors {
+        // The reference store follows only the first entry applied at each index. Where State
+        // Machine Safety has failed, a server may have applied this command instead.
+        if diverged.is_some_and(|(first, last)| (first..=last).contains(&self.index)) {
+            return ResponseErrors {
+                guarantee: Guarantee::Command,
+                state: Some(ViolationDetail::NotLinearizable {
+                    client: self.client,
+                    sequence: self.sequence,
+                }),
+                ..ResponseErrors::default()
+            };
+        }
+
         let detail = ViolationDetail::AcknowledgedButNotApplied {
             client: self.client,
             sequence: self.sequence,

@@ -86,6 +86,7 @@ impl Checker {
             ViolationDetail::AppliedDifferently { server, index }
         });
         if !same {
+            self.responses.on_divergence(index);
             return;
         }
 

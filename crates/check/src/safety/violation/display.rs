@@ -303,8 +303,7 @@ impl fmt::Display for ViolationDetail {
                 client, sequence, ..
             } => write!(
                 f,
-                "client {} was told that its command {sequence} succeeded, but it was never applied, \
-                 or only at an index where another entry had been applied first",
+                "client {} was told that its command {sequence} succeeded, but it was never applied",
                 client.0
             ),
             ViolationDetail::WriteOutOfOrder {

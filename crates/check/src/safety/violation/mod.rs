@@ -349,8 +349,7 @@ pub enum ViolationDetail {
         /// Index of the entry with the differing result.
         index: Index,
     },
-    /// A client received a success response for a command that was never applied, or only at an
-    /// index where another entry had been applied first.
+    /// A client received a success response for a command that was never applied.
     AcknowledgedButNotApplied {
         /// Client that sent the command.
         client: ClientId,
