@@ -226,7 +226,10 @@ fn wait_lasts_until_the_client_gives_up_or_the_run_ends() {
     let abandoned = explain(&format!("{idle}; at 2s write x=1; at 2500ms abandon"));
     assert_says(
         &abandoned,
-        &["request was 500 ms.", "Requests: 1 given up."],
+        &[
+            "request was 500 ms. 1 request was given up.",
+            "Requests: 1 given up.",
+        ],
     );
 }
 
@@ -364,4 +367,34 @@ fn table_names_paused_servers_learners_and_non_members() {
             "\n5       non-member ",
         ],
     );
+}
+
+#[test]
+fn headline_counts_the_requests_that_were_given_up() {
+    let healthy = "servers 3; until 10s; at 1ms campaign 1; client pause 50ms retry off";
+    assert!(!explain(healthy).contains("given up"));
+
+    let output = explain(&format!("{healthy}; at 1s disk all latency 1min"));
+    assert_says(
+        &output,
+        &[ALWAYS_WORKING, " ms. 19 requests were given up.\n"],
+    );
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn long_run_says_which_requests_it_covers() {
+        let output = explain(
+            "servers 3; until 240s; client every 2ms outstanding 64; at 1ms campaign 1; \
+             at 2s disk all latency 3s; at 2100ms disk all latency 1ms",
+        );
+        assert_says(
+            &output,
+            &["The longest wait of the last 68", "  The last 68"],
+        );
+        assert!(!output.contains("Requests:"), "{output}");
+    }
 }

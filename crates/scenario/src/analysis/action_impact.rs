@@ -52,6 +52,8 @@ pub struct RequestSummary {
     pub abandoned: usize,
     /// Number of requests that are still pending.
     pub pending: usize,
+    /// Number of the run's oldest requests that the history has evicted. They are not counted.
+    pub evicted: u64,
     /// The longest wait, or `None` if there was no request.
     pub longest_wait: Option<Wait>,
 }
@@ -69,7 +71,10 @@ impl RequestSummary {
     /// Sums up the requests that had not ended before `first_event`. Pending ones have waited
     /// until `now`.
     fn new(history: &History, first_event: u64, now: Time) -> RequestSummary {
-        let mut summary = RequestSummary::default();
+        let mut summary = RequestSummary {
+            evicted: history.evicted(),
+            ..RequestSummary::default()
+        };
         for record in history.records() {
             let ended = record.ended();
             match ended {

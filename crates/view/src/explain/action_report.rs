@@ -1,6 +1,6 @@
-//! Reports what was measured since the user's last fault or administrative action: the time
-//! without a working leader, the longest wait of a request, and the differences between the
-//! replicas.
+//! Reports what was measured since the user's last fault or administrative action: the time without
+//! a working leader, the longest wait of a request, the requests given up, and the differences
+//! between the replicas.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -135,6 +135,11 @@ fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
     if let Some(wait) = report.requests.longest_wait {
         fields.push((t!("report-wait"), wait_text(wait)));
     }
+    if report.requests.abandoned > 0 {
+        let count = report.requests.abandoned.to_string();
+        let is_lower_bound = report.requests.evicted > 0;
+        fields.push((t!("report-abandoned"), amount_text(count, is_lower_bound)));
+    }
     fields.push((t!("report-replicas"), replicas_text(&report.replicas)));
 
     InfoCard {
@@ -168,11 +173,14 @@ fn downtime_text(report: &ImpactReport) -> String {
 
 /// Returns the length of `wait`, such as "40 ms" or "at least 40 ms".
 pub fn wait_text(wait: Wait) -> String {
-    let duration = duration(wait.length_us);
-    if wait.is_lower_bound {
-        return t!("report-at-least", duration);
+    amount_text(duration(wait.length_us), wait.is_lower_bound)
+}
+
+fn amount_text(amount: String, is_lower_bound: bool) -> String {
+    if is_lower_bound {
+        return t!("report-at-least", amount);
     }
-    duration
+    amount
 }
 
 /// Describes the differences between the members in lowercase clauses, naming every exception.
@@ -218,8 +226,8 @@ mod tests {
     use super::*;
     use crate::run_of;
 
-    /// Position of the downtime among a card's fields. The longest wait follows if there is one,
-    /// and the comparison of the replicas comes last.
+    /// Position of the downtime among a card's fields. The longest wait and the requests given up
+    /// follow if there are any, and the comparison of the replicas comes last.
     const DOWNTIME: usize = 0;
     const WAIT: usize = 1;
 
@@ -285,6 +293,20 @@ mod tests {
         run.seek_time(Time(4_000_000));
         let wait = &action_report(&reporter, &run).unwrap().fields[1];
         assert!(wait.value.ends_with(" ms"), "{wait:?}");
+    }
+
+    #[test]
+    fn only_requests_given_up_since_the_action_are_counted() {
+        let text = "servers 3\nat 1s crash all\nat 1100ms write x=1\nat 1200ms abandon\n\
+                    at 3s write x=2\nat 3100ms abandon\n";
+        let mut run = run_of(text, 2_000_000);
+        run.act(Time(2_000_000), parse_action("restart 1").unwrap());
+        run.seek_time(Time(4_000_000));
+
+        let card = action_report(&ActionReporter::default(), &run).unwrap();
+        let abandoned = &card.fields[WAIT + 1];
+        assert_eq!(&*abandoned.name, "Requests given up");
+        assert_eq!(abandoned.value, "1");
     }
 
     #[test]

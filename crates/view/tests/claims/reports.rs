@@ -1,4 +1,5 @@
-//! The oracles for outages, the longest wait and the comparison of the replicas.
+//! The oracles for outages, the longest wait, the requests given up and the comparison of the
+//! replicas.
 
 use std::collections::BTreeMap;
 
@@ -48,6 +49,16 @@ pub(crate) fn check(world: &ScenarioWorld, waits: &Waits, tally: &mut Tally) {
     tally.check(
         &format_args!("Wait of {wait_us}us"),
         wait_us == waits.longest_us,
+    );
+
+    // The clients keep their own counts, apart from the history.
+    let mut abandoned = 0;
+    for client in world.clients() {
+        abandoned += client.abandoned();
+    }
+    tally.check(
+        &format_args!("Abandoned {} requests", report.requests.abandoned),
+        report.requests.abandoned as u64 == abandoned,
     );
 }
 

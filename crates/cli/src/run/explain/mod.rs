@@ -92,6 +92,8 @@ struct Requests {
     answered: usize,
     abandoned: usize,
     pending: usize,
+    /// Number of older requests that the other fields do not cover.
+    evicted: u64,
     longest_wait_us: Option<u64>,
 }
 
@@ -130,9 +132,10 @@ impl Explanation {
         } else {
             (None, Vec::new(), text::NOT_MEASURED.to_owned())
         };
+        let requests = Requests::from(impact.requests);
         if let Some(wait) = impact.requests.longest_wait {
             headline.push(' ');
-            headline.push_str(&text::longest_wait(wait));
+            headline.push_str(&text::requests_headline(&requests, wait));
         }
 
         // The sort is stable, so a violation follows the other steps of its event.
@@ -156,7 +159,7 @@ impl Explanation {
             snapshots: history.snapshots.iter().map(SnapshotReport::from).collect(),
             status: status(world),
             replicas: has_logs.then(|| replicas_text(&impact.replicas)),
-            requests: impact.requests.into(),
+            requests,
             assumptions,
             steps,
         }
@@ -251,12 +254,19 @@ impl From<&Conditions> for ConditionsReport {
     }
 }
 
+impl Requests {
+    fn retained(&self) -> usize {
+        self.answered + self.abandoned + self.pending
+    }
+}
+
 impl From<RequestSummary> for Requests {
     fn from(requests: RequestSummary) -> Requests {
         Requests {
             answered: requests.answered,
             abandoned: requests.abandoned,
             pending: requests.pending,
+            evicted: requests.evicted,
             longest_wait_us: requests.longest_wait.map(|wait| wait.length_us),
         }
     }

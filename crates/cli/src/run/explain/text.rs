@@ -9,7 +9,7 @@ use raftworks_view::explain::action_report::wait_text;
 use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd, describe_step_down};
 use raftworks_view::i18n::{duration, time};
 
-use super::{ConditionsReport, Explanation, OutageReport, SnapshotReport};
+use super::{ConditionsReport, Explanation, OutageReport, Requests, SnapshotReport};
 use crate::output::counted;
 
 /// The headline for a program whose downtime is unknown.
@@ -49,8 +49,27 @@ pub(super) fn headline(outages: &[OutageReport]) -> String {
     headline
 }
 
-pub(super) fn longest_wait(wait: Wait) -> String {
-    format!("The longest wait of a request was {}.", wait_text(wait))
+/// States the longest wait and the number of requests given up, whose waits can be short.
+pub(super) fn requests_headline(requests: &Requests, longest_wait: Wait) -> String {
+    let wait = wait_text(longest_wait);
+    let (scope, abandoned) = if requests.evicted == 0 {
+        (
+            "a request".to_owned(),
+            counted(requests.abandoned, "request"),
+        )
+    } else {
+        (
+            format!("the last {} requests", requests.retained()),
+            format!("{} of them", requests.abandoned),
+        )
+    };
+
+    let sentence = format!("The longest wait of {scope} was {wait}.");
+    match requests.abandoned {
+        0 => sentence,
+        1 => format!("{sentence} {abandoned} was given up."),
+        _ => format!("{sentence} {abandoned} were given up."),
+    }
 }
 
 pub(super) fn tenure(tenure: &Tenure) -> String {
@@ -142,7 +161,13 @@ impl Explanation {
                 counts.push(format!("{count} {outcome}"));
             }
         }
-        if !counts.is_empty() {
+        if self.requests.evicted > 0 {
+            let retained = self.requests.retained();
+            lines.push(format!(
+                "The last {retained} requests: {}.",
+                counts.join(", ")
+            ));
+        } else if !counts.is_empty() {
             lines.push(format!("Requests: {}.", counts.join(", ")));
         }
         lines
