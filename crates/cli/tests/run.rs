@@ -528,6 +528,15 @@ fn write_that_replaces_a_lost_entry_is_not_called_unapplied() {
     }
 }
 
+#[test]
+fn server_table_abridges_a_large_state() {
+    let many_keys = "servers 3\nuntil 3s\nclient pause 1ms keys 100\n";
+    let text = stdout(&raftworks_with_stdin(&["run", "-"], many_keys));
+
+    assert_eq!(text.matches(" keys not shown)\n").count(), 3, "{text}");
+    assert!(text.lines().all(|line| line.len() < 140), "{text}");
+}
+
 mod slow {
     use super::*;
 

@@ -16,6 +16,9 @@ use super::result::RunResult;
 use super::skipped_steps;
 use crate::output::counted;
 
+/// Number of characters of keys and values that a row of the server table can hold.
+const STATE_WIDTH: usize = 60;
+
 /// Formats everything that precedes the verdict line.
 pub(crate) fn text(result: &RunResult) -> String {
     let world = result.run.world();
@@ -110,10 +113,23 @@ fn add_servers(out: &mut String, world: &ScenarioWorld) {
         let row = format!(
             "{:<6}  {role:<13}  {term:>4}  {log:>3}  {committed:>9}  {applied:>7}  {}",
             host.id().0,
-            state.join(" ")
+            state_in_table(&state)
         );
         let _ = writeln!(out, "{}", row.trim_end());
     }
+}
+
+/// Joins as many `key=value` pairs as fit the column, and counts the others.
+fn state_in_table(pairs: &[String]) -> String {
+    let mut text = String::new();
+    for (shown, pair) in pairs.iter().enumerate() {
+        if text.chars().count() + pair.chars().count() > STATE_WIDTH {
+            return format!("{text}({} not shown)", counted(pairs.len() - shown, "key"));
+        }
+        text.push_str(pair);
+        text.push(' ');
+    }
+    text
 }
 
 /// Names the part that a server plays. The core calls learners and non-members followers.
