@@ -4,7 +4,7 @@ use std::fmt;
 
 use raftworks_check::Violation;
 use raftworks_core::{Index, Position, ServerId, Term, Time};
-use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::notation::DisplayTime;
 
 /// The point at which an expectation failed, and the cluster's state at that point.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,11 +68,11 @@ impl fmt::Display for ExpectationFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ExpectationFailure::At(time, actual) => {
-                write!(f, "at {}: {actual}", DisplayMicros(time.0))
+                write!(f, "at {}: {actual}", DisplayTime(time.0))
             }
             ExpectationFailure::AtEnd(actual) => write!(f, "at the end: {actual}"),
             ExpectationFailure::RunTooShort(end) => {
-                let end = DisplayMicros(end.0);
+                let end = DisplayTime(end.0);
                 write!(f, "the run ended at {end}, before the result was known")
             }
         }
@@ -175,11 +175,11 @@ mod tests {
         for (failure, expected) in [
             (
                 ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
-                "at 1500ms: there is no leader",
+                "at 1.500 s: there is no leader",
             ),
             (
                 ExpectationFailure::RunTooShort(Time(1_500_000)),
-                "the run ended at 1500ms, before the result was known",
+                "the run ended at 1.500 s, before the result was known",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::EventCount(1)),

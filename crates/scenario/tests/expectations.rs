@@ -79,15 +79,15 @@ fn unmet_expectations_report_the_observed_state() {
         ("expect never leader from 0s to 1s", "S1 is the leader"),
         (
             "expect always leader from 0s to 1s",
-            "at 0s: there is no leader",
+            "at 0.000 s: there is no leader",
         ),
         (
             "expect always leader 1 from 1s to 3s",
-            "at 2s: there is no leader",
+            "at 2.000 s: there is no leader",
         ),
         (
             "expect x=6 on all at 1s",
-            "at 1s: S1: x=5; S2: x=5; S3: x=5",
+            "at 1.000 s: S1: x=5; S2: x=5; S3: x=5",
         ),
         ("expect x=5 on all at 2100ms", "S1: down; S2: x=5"),
         ("expect x=5 on 1 at 2100ms", "S1: down"),

@@ -93,11 +93,11 @@ fn failure_details_explain_the_mismatch() {
     let cases = [
         (
             include_str!("reported/answer-after-a-write.raft"),
-            "at 2s: the last response was for a write (x=1), not a read",
+            "at 2.000 s: the last response was for a write (x=1), not a read",
         ),
         (
             include_str!("reported/voters-without-a-leader.raft"),
-            "at 1100ms: there is no leader; S1: voters 2 3",
+            "at 1.100 s: there is no leader; S1: voters 2 3",
         ),
     ];
     for (text, expected) in cases {

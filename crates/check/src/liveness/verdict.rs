@@ -5,7 +5,7 @@
 use std::fmt;
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
-use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::notation::{DisplayMicros, DisplayTime};
 
 /// Display name of the liveness property.
 pub const NAME: &str = "Liveness";
@@ -142,7 +142,7 @@ impl fmt::Display for LivenessFailure {
                 write!(
                     f,
                     "a client received no response to requests sent after {} (limit: {})",
-                    DisplayMicros(since.0),
+                    DisplayTime(since.0),
                     DisplayMicros(*within_us)
                 )
             }

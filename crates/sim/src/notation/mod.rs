@@ -13,4 +13,4 @@ pub use keywords::{
     DROP_IN_FLIGHT, KEY_DISTRIBUTIONS, LIMIT_KEYWORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES,
     SELECTORS, VERBS, keyword_for, kind_keyword, verb_index,
 };
-pub use value::{DisplayMicros, MaybeQuoted, OrOff, Percent, Quoted};
+pub use value::{DisplayMicros, DisplayTime, MaybeQuoted, OrOff, Percent, Quoted};

@@ -18,6 +18,18 @@ impl Display for DisplayMicros {
     }
 }
 
+/// Displays a time in microseconds as reports do, truncated to milliseconds: `1.516 s`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DisplayTime(pub u64);
+
+impl Display for DisplayTime {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let seconds = self.0 / 1_000_000;
+        let millis = self.0 / 1_000 % 1_000;
+        write!(f, "{seconds}.{millis:03} s")
+    }
+}
+
 /// Displays a number, or `off` for 0.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OrOff(pub u64);

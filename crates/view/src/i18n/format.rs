@@ -2,13 +2,13 @@
 
 use std::fmt::Display;
 
+use raftworks_sim::notation::DisplayTime;
+
 use crate::markup::number::Fixed;
 
 /// Formats a time in seconds, truncated to milliseconds: `1.516 s`.
 pub fn time(time_us: u64) -> String {
-    let seconds = time_us / 1_000_000;
-    let millis = time_us / 1_000 % 1_000;
-    format!("{seconds}.{millis:03} s")
+    DisplayTime(time_us).to_string()
 }
 
 /// Formats a duration in the unit that suits it: `250 µs`, `1.5 ms`, `150 ms` or `1.516 s`.
