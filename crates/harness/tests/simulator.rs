@@ -278,7 +278,7 @@ fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
     });
     assert!(matches!(
         first_violation(&world),
-        ViolationDetail::TermWrong { .. }
+        ViolationDetail::TermLost { .. }
     ));
     assert_eq!(world.violations()[0].time, Time(900_000));
 }

@@ -237,6 +237,33 @@ fn a_leader_must_serve_a_read_once_it_has_committed_a_command() {
     assert_contains(&report, &["a read on S2 did not complete"]);
 }
 
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn state_that_is_lost_at_a_restart_has_its_own_sentence_and_key() {
+    let restart = "servers 3\nuntil 400ms\nat 1ms timeout 1\nat 300ms crash 2\nat 310ms restart 2";
+
+    for (variant, detail, key) in [
+        (
+            "ResetsVoteAtStart",
+            "S2 voted for S1 in term 1, but has no such vote after its restart",
+            "/vote-lost",
+        ),
+        (
+            "ResetsTermAtStart",
+            "S2 had reached term 1, but is in term 0 after its restart",
+            "/term-lost",
+        ),
+        (
+            "ResetsLogAtStart",
+            "S2 acknowledged entry 1 to S1 in term 1, but has no such entry after its restart",
+            "/entry-lost",
+        ),
+    ] {
+        let report = run(1, "run a.raft --fail-fast", variant, restart);
+        assert_contains(&report, &[detail, key]);
+    }
+}
+
 mod slow {
     use super::*;
 

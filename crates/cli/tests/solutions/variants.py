@@ -644,6 +644,24 @@ class CountsOnlyCommands(Raft):
             super().apply(self.count, command)
 
 
+class ResetsVoteAtStart(Raft):
+    def on_start(self, disk):
+        super().on_start(disk)
+        self.voted_for = None
+
+
+class ResetsTermAtStart(Raft):
+    def on_start(self, disk):
+        super().on_start(disk)
+        self.term = 0
+
+
+class ResetsLogAtStart(Raft):
+    def on_start(self, disk):
+        super().on_start(disk)
+        self.log = []
+
+
 variant = globals()[sys.argv[1]]
 if "undeclared" not in sys.argv:
     variant.capabilities = {**variant.capabilities, **getattr(variant, "declares", {})}

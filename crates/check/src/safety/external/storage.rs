@@ -104,7 +104,15 @@ impl Checker {
     fn check_term_and_vote_kept(&mut self, node: &ExternalNode) {
         let server = node.config.id;
         let promises = self.record(server).external.promises;
-        self.check_term_monotonic(server, promises.term, node.term);
+        self.results.check(
+            Property::TermMonotonicity,
+            node.term >= promises.term,
+            || ViolationDetail::TermLost {
+                server,
+                term: node.term,
+                before: promises.term,
+            },
+        );
 
         let record = &self.servers[server_slot(server)];
         if let Some((term, candidate)) = promises.vote
@@ -115,7 +123,7 @@ impl Checker {
             let kept = [Some(candidate), self.elections.leader(term)];
             let is_kept = node.voted_for.is_some() && kept.contains(&node.voted_for);
             self.results.check(Property::VoteDurable, is_kept, || {
-                ViolationDetail::VoteNotDurable {
+                ViolationDetail::VoteLost {
                     voter: server,
                     candidate,
                     term,
@@ -137,11 +145,11 @@ impl Checker {
 
         let is_kept = record.memory.get(ack.index) == Some(ack.entry);
         self.results.check(Property::AckTruthful, is_kept, || {
-            ViolationDetail::FalseAck {
+            ViolationDetail::EntryLost {
                 server,
                 leader: ack.leader,
                 term: ack.term,
-                claimed: ack.index,
+                index: ack.index,
             }
         });
     }

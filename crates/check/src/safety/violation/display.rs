@@ -39,6 +39,15 @@ impl fmt::Display for ViolationDetail {
                 "S{voter} sent its vote for S{candidate} in term {term} before \
                  persisting it"
             ),
+            ViolationDetail::VoteLost {
+                voter,
+                candidate,
+                term,
+            } => write!(
+                f,
+                "S{voter} voted for S{candidate} in term {term}, but has no such vote after its \
+                 restart"
+            ),
             ViolationDetail::VoteForOutdated {
                 voter,
                 candidate,
@@ -63,6 +72,14 @@ impl fmt::Display for ViolationDetail {
                 term,
                 before,
             } => write!(f, "S{server} moved from term {before} to term {term}"),
+            ViolationDetail::TermLost {
+                server,
+                term,
+                before,
+            } => write!(
+                f,
+                "S{server} had reached term {before}, but is in term {term} after its restart"
+            ),
             ViolationDetail::TermNotDurable {
                 server,
                 term,
@@ -163,6 +180,16 @@ impl fmt::Display for ViolationDetail {
                 f,
                 "S{server} acknowledged entries up to {claimed} to S{leader}, leader of \
                  term {term}, but its disk lacks the leader's entry {claimed}"
+            ),
+            ViolationDetail::EntryLost {
+                server,
+                leader,
+                term,
+                index,
+            } => write!(
+                f,
+                "S{server} acknowledged entry {index} to S{leader} in term {term}, but has no such \
+                 entry after its restart"
             ),
             ViolationDetail::MatchUnacknowledged {
                 leader,

@@ -56,6 +56,15 @@ pub enum ViolationDetail {
         /// Term of the vote.
         term: Term,
     },
+    /// A server restarted without a vote that it had sent.
+    VoteLost {
+        /// Server that cast the vote.
+        voter: ServerId,
+        /// Recipient of the vote.
+        candidate: ServerId,
+        /// Term of the vote.
+        term: Term,
+    },
     /// A server voted for a candidate whose log is less up to date than its own.
     VoteForOutdated {
         /// Server that granted the vote.
@@ -83,6 +92,15 @@ pub enum ViolationDetail {
         /// New term.
         term: Term,
         /// Previous or persisted term.
+        before: Term,
+    },
+    /// A server restarted in an earlier term than one in which it had sent a message.
+    TermLost {
+        /// Server that restarted.
+        server: ServerId,
+        /// Term after the restart.
+        term: Term,
+        /// Term of the message.
         before: Term,
     },
     /// A server sent a message in a term that it had not persisted.
@@ -193,6 +211,17 @@ pub enum ViolationDetail {
         term: Term,
         /// Index up to which the follower claimed to match.
         claimed: Index,
+    },
+    /// A follower restarted without an entry that it had acknowledged.
+    EntryLost {
+        /// Follower that restarted.
+        server: ServerId,
+        /// Leader that the acknowledgment was sent to.
+        leader: ServerId,
+        /// Term of the acknowledgment.
+        term: Term,
+        /// Index of the entry.
+        index: Index,
     },
     /// A leader's `matchIndex` exceeds the index that the follower acknowledged in this term.
     MatchUnacknowledged {
