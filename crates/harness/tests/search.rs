@@ -221,7 +221,10 @@ fn a_test_in_which_every_run_ends_at_a_known_failure_is_inconclusive() {
     let seed = (0..100).find(is_set_aside).expect("a server votes");
 
     let search = harness.clone().seeds(seed..seed + 1).fuzz();
-    assert_contains(&search, "INCONCLUSIVE: every run ended at a known failure");
+    assert_contains(
+        &search,
+        "INCONCLUSIVE: 1 seed, only known failures; 1 ended at a known failure (more than half)",
+    );
 
     assert_eq!(harness.conformance().verdict(), Verdict::Inconclusive);
 }

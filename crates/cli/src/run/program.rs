@@ -155,6 +155,9 @@ impl ProgramResult {
     pub(super) fn inconclusive_reason(&self) -> Option<String> {
         match self.inconclusive {
             Some(reason) => Some(reason.to_string()),
+            None if self.report.tally().set_aside > 0 => {
+                Some("the run ended at a known failure".to_owned())
+            }
             None => self.report.tally().nothing_checked(),
         }
     }

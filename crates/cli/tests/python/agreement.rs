@@ -29,6 +29,11 @@ const NO_VOTES: &str = "
         self.post(candidate, 'vote_reply', granted=False)
 ";
 
+const PANICS_AT_VOTE: &str = "
+    def on_vote(self, candidate, request):
+        raise NotImplementedError
+";
+
 const MINORITY_COMMIT: &str = "
     def advance_commit_index(self):
         matched = sorted([self.last_index(), *self.match_index.values()], reverse=True)
@@ -128,8 +133,20 @@ fn dead_clusters_that_are_set_aside_are_inconclusive() {
     install_variant(STOPS_SERVING);
     assert_eq!(
         agreed_last_line(2, "liveness"),
-        "INCONCLUSIVE: every run ended at a known failure"
+        "INCONCLUSIVE: 2 seeds, only known failures; 2 ended at a known failure (more than half)"
     );
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn surviving_single_servers_do_not_make_a_pass() {
+    install_variant(PANICS_AT_VOTE);
+    let line =
+        "INCONCLUSIVE: 19 seeds, only known failures; 17 ended at a known failure (more than half)";
+    assert_eq!(agreed_last_line(19, "NotImplementedError"), line);
+
+    let ignoring = with_python("fuzz --seeds 0..19 --ignore NotImplementedError");
+    assert_contains(&exits_with(1, &ignoring), &[line]);
 }
 
 #[test]
@@ -170,8 +187,8 @@ fn one_bug_has_one_key_however_its_failures_are_worded() {
     let merged = raftworks(&["merge", &temp_path("a.jsonl")]);
     for output in [rest, merged] {
         assert_contains(
-            &exits_with(0, &output),
-            &["PASSED: 20 seeds, only known failures"],
+            &exits_with(1, &output),
+            &["INCONCLUSIVE: 20 seeds, only known failures"],
         );
     }
 }

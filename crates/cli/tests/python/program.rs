@@ -255,12 +255,15 @@ fn an_exception_is_a_finding_that_can_be_ignored() {
     let ignored = with_python("run snapshot.raft --ignore ValueError");
     assert_contains(
         &exits_with(1, &ignored),
-        &["INCONCLUSIVE: every run ended at a known failure"],
+        &["INCONCLUSIVE: the run ended at a known failure"],
     );
     exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
 
     let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
-    assert_eq!(result["summary"], "every run ended at a known failure");
+    assert_eq!(
+        result["summary"],
+        "3 seeds, only known failures; 3 ended at a known failure (more than half)"
+    );
     assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
 }
 

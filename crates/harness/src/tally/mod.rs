@@ -216,7 +216,7 @@ impl Tally {
         }
 
         let covers_too_little = self.nothing_checked().is_some() || self.shortfall(quota).is_some();
-        if covers_too_little || quota.missing > 0 {
+        if covers_too_little || self.is_mostly_set_aside() || quota.missing > 0 {
             return Verdict::Inconclusive;
         }
         self.counts().verdict()
@@ -235,12 +235,15 @@ impl Tally {
         if self.failing > 0 {
             return None;
         }
-        if self.set_aside == self.seeds {
-            return Some("every run ended at a known failure".to_owned());
-        }
 
         let property = self.unexercised.as_ref()?;
         Some(format!("nothing in these runs exercised {property}"))
+    }
+
+    /// Returns whether known failures ended too many runs for a pass. A few runs survive even a
+    /// fatal bug, such as those with a single server.
+    fn is_mostly_set_aside(&self) -> bool {
+        self.set_aside > self.seeds / 2
     }
 
     /// Returns why a search without failures has covered too little to pass, if it has.
@@ -261,5 +264,39 @@ impl Tally {
             return None;
         }
         Some(format!("never checked {}", names.join(", ")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn at_most_half_of_the_runs_may_end_at_a_known_failure() {
+        for (seeds, set_aside, verdict, ending) in [
+            (200, 100, Verdict::Passed, "; 100 ended at a known failure"),
+            (
+                200,
+                101,
+                Verdict::Inconclusive,
+                "; 101 ended at a known failure (more than half)",
+            ),
+            (
+                3,
+                2,
+                Verdict::Inconclusive,
+                "; 2 ended at a known failure (more than half)",
+            ),
+        ] {
+            let tally = Tally {
+                seeds,
+                set_aside,
+                ..Tally::default()
+            };
+            assert_eq!(tally.verdict(SeedQuota::default()), verdict);
+
+            let summary = tally.summary(SeedQuota::default());
+            assert!(summary.ends_with(ending), "{summary}");
+        }
     }
 }

@@ -9,10 +9,14 @@ impl Tally {
     /// Returns the text that follows the verdict on the last line.
     pub fn summary(&self, quota: SeedQuota) -> String {
         if let Some(reason) = self.nothing_checked() {
-            return reason;
+            return match self.set_aside_part() {
+                Some(set_aside) => format!("{reason}; {set_aside}"),
+                None => reason,
+            };
         }
 
         let mut parts = self.failure_parts();
+        parts.extend(self.set_aside_part());
         if self.inconclusive > 0 {
             parts.push(format!("{} inconclusive", self.inconclusive));
         }
@@ -45,6 +49,18 @@ impl Tally {
             parts.push(format!("other failures in {other_runs}"));
         }
         parts
+    }
+
+    fn set_aside_part(&self) -> Option<String> {
+        if self.set_aside == 0 {
+            return None;
+        }
+
+        let mut part = format!("{} ended at a known failure", self.set_aside);
+        if self.failing == 0 && self.is_mostly_set_aside() {
+            part += " (more than half)";
+        }
+        Some(part)
     }
 
     /// Lists the failures by key, unless the last line already says everything.

@@ -509,5 +509,5 @@ fn wrong_order_is_set_aside_by_its_key() {
     let lab = Lab::with_flaw("none").with(command, &format!("{command}; {command}"));
 
     let report = lab.expect(1, &format!("{SEARCH} --part d --set-aside apply-order"));
-    assert_says(&report, &["every run ended at a known failure"]);
+    assert_says(&report, &["8 ended at a known failure"]);
 }
