@@ -2,6 +2,7 @@
 //! a failure has one layout.
 
 use std::process::Output;
+use std::sync::Arc;
 use std::time::Duration;
 
 use raftworks_harness::{Harness, ProgramCommand};
@@ -65,6 +66,18 @@ const TWO_PANICS: &str = "
         if self.setup.cluster_seed % 2:
             raise KeyError('odd ' * 40)
         raise KeyError('even ' * 40)
+";
+
+/// Panics in its first process, and ends every later one, as Ctrl-C can.
+const STARTS_ONCE: &str = "
+    def on_start(self, disk):
+        import os
+        with open(__file__ + '.pids', 'a+') as pids:
+            print(os.getpid(), file=pids)
+            pids.seek(0)
+            if int(pids.readline()) != os.getpid():
+                os._exit(1)
+        raise KeyError
 ";
 
 /// Installs a subclass of the example Raft with this `body`.
@@ -266,5 +279,21 @@ fn a_failure_looks_the_same_in_the_library_the_search_and_its_reproduction() {
         let (arguments, _) = reproduce.split_once(" -- ").expect(&search);
         let run = stdout(&with_python(arguments));
         assert_eq!(failure_lines(&run, name), failure_lines(&search, name));
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn an_interrupted_second_run_is_no_evidence_of_nondeterminism() {
+    for is_interrupted in [false, true] {
+        install_variant(STARTS_ONCE);
+        let harness = library().shrink_runs(0);
+        let trial = harness.run_seed(0);
+
+        let report = harness
+            .stop_flag(Arc::new(is_interrupted.into()))
+            .explain(&trial);
+        let failure = report.failure().expect("a panic");
+        assert_eq!(failure.nondeterminism.is_none(), is_interrupted, "{report}");
     }
 }

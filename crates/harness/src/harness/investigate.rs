@@ -92,6 +92,11 @@ impl Harness {
             _ => self.nondeterminism(trial),
         };
 
+        // Ctrl-C can also end a process of the second run, which then differs for that reason.
+        if self.is_stopped() {
+            failure.nondeterminism = None;
+        }
+
         // Shrinking relies on each candidate failing the same way whenever it runs.
         let can_shrink = failure.nondeterminism.is_none()
             && self.shrink_runs > 0
