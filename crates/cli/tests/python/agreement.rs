@@ -297,3 +297,22 @@ fn an_interrupted_second_run_is_no_evidence_of_nondeterminism() {
         assert_eq!(failure.nondeterminism.is_none(), is_interrupted, "{report}");
     }
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn a_saved_scenario_has_the_command_that_reproduces_it() {
+    install_variant(TWO_PANICS);
+    let report = stdout(&with_python("fuzz --seeds 0..1 --shrink-time-limit 1ms"));
+    let reproduce = report
+        .lines()
+        .find(|line| line.starts_with("Reproduce:"))
+        .expect(&report);
+
+    let path = reproduce
+        .split(' ')
+        .nth(3)
+        .expect("a path")
+        .trim_matches('\'');
+    let saved = std::fs::read_to_string(temp_path(path)).expect("a scenario");
+    assert_contains(&saved, &[&format!("\n# {reproduce}\n")]);
+}

@@ -9,6 +9,7 @@ use raftworks_scenario::recording::Recording;
 use super::{Harness, environment};
 use crate::layout::shorten;
 use crate::report::Failure;
+use crate::shell::shell_quote;
 
 /// The maximum length of a file's name, without its number and extension.
 const MAX_STEM_BYTES: usize = 120;
@@ -34,8 +35,11 @@ impl Harness {
         let summary = failure.detail.lines().next().unwrap_or_default();
         let comment =
             format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");
-        let text = format!("# {}\n{}", shorten(&comment), failure.scenario);
-        let path = write_scenario(&directory, &stem, &text)
+        let text_at = |path: &Path| {
+            let reproduce = self.reproduce_comment(path);
+            format!("# {}\n{reproduce}{}", shorten(&comment), failure.scenario)
+        };
+        let path = write_scenario(&directory, &stem, text_at)
             .map_err(|error| write_error(&directory.join(format!("{stem}.raft")), &error))?;
         let recording_path = path.with_extension(Recording::EXTENSION);
         failure.scenario_path = Some(path);
@@ -48,6 +52,15 @@ impl Harness {
             .map_err(|error| write_error(&recording_path, &error))?;
         failure.recording_path = Some(recording_path);
         Ok(())
+    }
+
+    /// Returns the comment line with the command that runs the scenario at `path`, if there is one.
+    fn reproduce_comment(&self, path: &Path) -> String {
+        let Some(command) = &self.run_command else {
+            return String::new();
+        };
+        let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
+        format!("# Reproduce: {}\n", command.replace(char::is_control, " "))
     }
 }
 
@@ -77,15 +90,20 @@ fn file_stem(title: &str) -> String {
     stem[stem.len().saturating_sub(MAX_STEM_BYTES)..].to_owned()
 }
 
-/// Writes `text` to the first of `stem.raft`, `stem_2.raft` and so on that is new or has the same
-/// scenario. The first line is a comment, which may differ.
-fn write_scenario(directory: &Path, stem: &str, text: &str) -> io::Result<PathBuf> {
+/// Writes a scenario to the first of `stem.raft`, `stem_2.raft` and so on that is new or has the same
+/// scenario. The header may differ. `text_at` returns the contents for a path.
+fn write_scenario(
+    directory: &Path,
+    stem: &str,
+    text_at: impl Fn(&Path) -> String,
+) -> io::Result<PathBuf> {
     std::fs::create_dir_all(directory)?;
-    let is_same = |old: String| old.lines().skip(1).eq(text.lines().skip(1));
 
     let mut path = directory.join(format!("{stem}.raft"));
     let mut number = 1_u64;
     loop {
+        let text = text_at(&path);
+        let is_same = |old: String| without_header(&old).eq(without_header(&text));
         match File::create_new(&path) {
             Ok(mut file) => return file.write_all(text.as_bytes()).map(|()| path),
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
@@ -96,6 +114,10 @@ fn write_scenario(directory: &Path, stem: &str, text: &str) -> io::Result<PathBu
         }
         path = directory.join(format!("{stem}_{number}.raft"));
     }
+}
+
+fn without_header(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().skip_while(|line| line.starts_with('#'))
 }
 
 fn write_error(path: &Path, error: &io::Error) -> String {
