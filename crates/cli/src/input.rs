@@ -5,6 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use raftworks_harness::shell_quote;
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
 use raftworks_sim::{PROTECTIONS, Protection};
@@ -22,10 +23,26 @@ pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {
 
 /// Like [`scenario`], but also returns the text.
 pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), String> {
+    if let Some(command) = command_for_source(path) {
+        return Err(with_help(
+            &format!("{} is not a scenario", name(path)),
+            &format!("to test a program, run raftworks fuzz -- {command}"),
+        ));
+    }
+
     let text = file_or_built_in(path)?;
     match Scenario::parse(&text) {
         Ok(scenario) => Ok((scenario, text)),
         Err(error) => Err(format_parse_error(path, &text, &error)),
+    }
+}
+
+/// Returns the command that runs `path`, if that is a Python or Go file.
+pub(crate) fn command_for_source(path: &Path) -> Option<String> {
+    match path.extension()?.to_str()? {
+        "py" => Some(format!("python3 {}", shell_quote(name(path)))),
+        "go" => Some("go run .".to_owned()),
+        _ => None,
     }
 }
 

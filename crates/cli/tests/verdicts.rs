@@ -270,6 +270,21 @@ fn errors_give_their_position_once_and_offer_help() {
 }
 
 #[test]
+fn a_program_in_place_of_a_scenario_gets_a_hint() {
+    for (name, hint) in [
+        ("raft.py", "fuzz -- python3 "),
+        ("raft.go", "fuzz -- go run ."),
+    ] {
+        let program = file(name, b"import os\n");
+        for command in ["fuzz", "run", "shrink"] {
+            let output = raftworks(&[command, &program]);
+            assert_eq!(output.status.code(), Some(2));
+            assert!(stderr(&output).contains(hint), "{}", stderr(&output));
+        }
+    }
+}
+
+#[test]
 fn other_errors_start_with_the_same_prefix() {
     let good = file("good.raft", PASSING);
     for arguments in [

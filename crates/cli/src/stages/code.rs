@@ -16,7 +16,6 @@ use raftworks_stages::{Program, ProgramError, Stage};
 use super::Outcome;
 use crate::diagnostic::with_help;
 use crate::input;
-use crate::program::shell_quote;
 
 /// The learner's code, which any thread can launch.
 #[derive(Clone)]
@@ -107,10 +106,8 @@ pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> 
 /// Catches the attempt to test a Python or Go file as JavaScript.
 fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
     let name = input::name(path);
-    let command = match path.extension().and_then(|extension| extension.to_str()) {
-        Some("py") => format!("python3 {}", shell_quote(name.clone())),
-        Some("go") => "go run .".to_owned(),
-        _ => return Ok(()),
+    let Some(command) = input::command_for_source(path) else {
+        return Ok(());
     };
 
     let help = format!("to test a program, run raftworks test --stage {stage} -- {command}");
