@@ -263,7 +263,7 @@ fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
         &["PASSED: stage 4,", "FAILED: stage 5,", "FAILED: stage 8,"],
     );
     assert_eq!(text.matches("Hint: ").count(), 1, "{text}");
-    assert!(text.ends_with("4 of 8 stages passed\n"), "{text}");
+    assert!(text.ends_with("\nFAILED: 4 of 8 stages passed\n"), "{text}");
 
     let json = exits_with(1, &run(&format!("{arguments} --json")));
     let stages: Vec<Value> = serde_json::from_str(&json).expect("an array");

@@ -26,7 +26,7 @@ use std::time::{Duration, Instant};
 use clap::{ArgGroup, Args};
 use code::{Code, Opened, Subject};
 use outcome::{FailedRun, Outcome};
-use raftworks_harness::{Pool, ProgramCommand};
+use raftworks_harness::{Pool, ProgramCommand, Verdict};
 use raftworks_stages::trial::MAX_SEEDS;
 use raftworks_stages::{Replay, Report, ScenarioResult, Session, Stage};
 use serde::{Deserialize, Serialize};
@@ -194,11 +194,25 @@ fn conclude(arguments: &TestArguments, reports: &[StageReport]) -> Result<u8, St
         (Stages::One(_), false) => {}
         (Stages::One(_), true) => output::print_json(results[0])?,
         (Stages::All, false) => {
-            output::print(&format!("{passed} of {} stages passed\n", results.len()))?;
+            let summary = format!("{passed} of {} stages passed", results.len());
+            output::verdict(overall_verdict(reports), &summary)?;
         }
         (Stages::All, true) => output::print_json(&results)?,
     }
     Ok(output::success_if(passed == results.len()))
+}
+
+/// Returns the worst verdict of any stage.
+fn overall_verdict(reports: &[StageReport]) -> Verdict {
+    for verdict in [Verdict::Failed, Verdict::Inconclusive] {
+        if reports
+            .iter()
+            .any(|report| report.json.verdict() == verdict)
+        {
+            return verdict;
+        }
+    }
+    Verdict::Passed
 }
 
 /// Tests one stage in this process.
