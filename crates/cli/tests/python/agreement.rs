@@ -80,6 +80,12 @@ const STARTS_ONCE: &str = "
         raise KeyError
 ";
 
+/// Breaks the protocol at the first write.
+const INVALID_FIELD: &str = "
+    def on_propose(self, command):
+        self.wake_at('soon')
+";
+
 /// Installs a subclass of the example Raft with this `body`.
 fn install_variant(body: &str) {
     install(&format!(
@@ -315,4 +321,24 @@ fn a_saved_scenario_has_the_command_that_reproduces_it() {
         .trim_matches('\'');
     let saved = std::fs::read_to_string(temp_path(path)).expect("a scenario");
     assert_contains(&saved, &[&format!("\n# {reproduce}\n")]);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_later_protocol_error_does_not_hide_a_broken_rule() {
+    install_variant(&[HIDES_VOTE, INVALID_FIELD].concat());
+    file(
+        "a.raft",
+        b"servers 3\nuntil 1s\nat 800ms write x=1 to leader",
+    );
+
+    for arguments in [
+        "run a.raft",
+        "fuzz a.raft --seeds 0..2 --shrink-time-limit 1ms",
+    ] {
+        assert_contains(
+            &exits_with(1, &with_python(arguments)),
+            &["FAILED: Vote Durable"],
+        );
+    }
 }

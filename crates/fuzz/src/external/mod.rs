@@ -25,7 +25,6 @@ pub use monitor::Monitor;
 use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
-use raftworks_sim::external::NodeErrorKind;
 
 use super::InconclusiveReason;
 
@@ -60,12 +59,12 @@ pub struct Outcome {
 
 impl Outcome {
     /// Chooses between this run, which ended at a broken rule, and the same run `continued` past
-    /// the rules. Harm takes precedence, and so does a failure of the process that runs the
-    /// implementation.
+    /// the rules. Only harm takes precedence: a later error may be a consequence of the broken
+    /// rule, and must not hide it.
     #[must_use]
     pub fn or_harm(self, continued: Outcome) -> Outcome {
         if let Some(Failure { kind, .. }) = &continued.failure
-            && (kind.is_harm() || *kind == FailureKind::Error(NodeErrorKind::Process))
+            && kind.is_harm()
         {
             return continued;
         }

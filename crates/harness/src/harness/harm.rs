@@ -4,7 +4,7 @@
 //! how the paper achieves the guarantees, so another design may break it safely.
 //!
 //! By default, a run that breaks a rule is repeated, and continues past all rules this time. Unless
-//! that shows harm or a process error, the report uses the first run, which ends in the state that
+//! that shows harm or hangs, the report uses the first run, which ends in the state that
 //! broke the rule.
 
 use raftworks_fuzz::external::{FailureKind, Filter, Outcome};
@@ -13,6 +13,7 @@ use super::Harness;
 use crate::layout::{shorten, wrap};
 use crate::report::OnBrokenRule;
 use crate::trial::SeedResult;
+use crate::watchdog;
 
 impl Harness {
     /// Returns whether runs and searches continue past a broken rule. See
@@ -56,6 +57,12 @@ impl Harness {
         if failure.is_none_or(|failure| self.stops_at(&failure.kind)) {
             return outcome;
         }
-        outcome.or_harm(run(&self.filter.past_rules()))
+
+        let continued = run(&self.filter.past_rules());
+        // The replay of a hang ends in an error, which `replay_hang` turns into harm.
+        if watchdog::is_interrupted() {
+            return continued;
+        }
+        outcome.or_harm(continued)
     }
 }
