@@ -25,7 +25,7 @@ const (
 // Node is the environment of one server. Its methods are for the node's goroutines, except where they
 // say otherwise.
 type Node struct {
-	// Setup has the settings of the input "start".
+	// Setup has the settings of the input "start". Its Disk is released once Start has returned.
 	Setup raftworks.Setup
 	// Outputs collects the outputs of the current step. Use it to apply entries and to answer clients.
 	Outputs raftworks.Reply
@@ -148,6 +148,7 @@ func (n *Node) Write(record any) {
 }
 
 // Sync blocks the goroutine until all records so far are durable. Other goroutines keep running.
+// Under a lock that Report needs, call Outputs.Sync instead, or the reported status goes stale.
 func (n *Node) Sync() {
 	for write := n.lastWrite; n.lastFlushed < write; {
 		<-n.flushed
@@ -282,8 +283,8 @@ func (n *Node) startServer() {
 	n.stall.ended = make(chan struct{})
 
 	n.server = n.config.New(n, &n.Setup)
-	n.Setup.Disk = nil
 	n.server.Start()
+	n.Setup.Disk = nil
 
 	n.hasStarted = true
 	close(n.started)

@@ -393,9 +393,8 @@ fn restart_between_two_votes_is_mentioned() {
     assert_says(&report, &["S2 restarted between the two votes"]);
 }
 
-#[test]
-#[ignore = "needs Go"]
-fn adapter_in_the_guide_works() {
+/// Returns a lab with the guide's adapter in its folder `main`.
+fn with_adapter_of_the_guide() -> Lab {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/go.md");
     let guide = std::fs::read_to_string(path).expect("the guide");
     let (_, rest) = guide.split_once("\npackage main\n").expect("an adapter");
@@ -405,10 +404,44 @@ fn adapter_in_the_guide_works() {
     lab.expect(0, "mkdir main && cd main && go mod edit -go 1.21");
     lab.write("main/main.go", &format!("package main\n{adapter}"));
     lab.replace_in(&["main/main.go"], "example.com", "6.5840");
+    lab
+}
 
-    lab.expect(
+#[test]
+#[ignore = "needs Go"]
+fn adapter_in_the_guide_works() {
+    with_adapter_of_the_guide().expect(
         0,
         &format!("cd main && raftworks go fuzz . --conformance && {SEARCH}"),
+    );
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn adapter_in_the_guide_applies_only_durable_entries() {
+    let lab = with_adapter_of_the_guide();
+    lab.expect(0, &format!("rm *.go && cp '{TESTDATA}/solo.go' ."));
+    lab.replace_in(&["main/main.go"], "{3, 7}", "{1, 1}");
+    lab.expect(0, "raftworks go fuzz main --seeds 0..40");
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn disk_is_still_available_in_start() {
+    let lab = with_adapter_of_the_guide();
+    let check = r#"if s.recovered != nil && len(s.node.Setup.Disk) == 0 { panic("no disk") }"#;
+    lab.replace_in(
+        &["main/main.go"],
+        "Start() {",
+        &format!("Start() {{ {check}"),
+    );
+    lab.write(
+        "restart.raft",
+        "servers 3\nuntil 2s\nat 1s crash all\nat 1100ms restart all",
+    );
+    lab.expect(
+        0,
+        "raftworks go fuzz main --scenario restart.raft --seeds 0..1",
     );
 }
 
