@@ -7,6 +7,7 @@ package raftworks
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"log"
 	"os"
@@ -110,12 +111,35 @@ func (r *Reply) output(kind string, fields Object) {
 
 // Serve runs nodes until standard input ends. It redirects os.Stdout to standard error, so that
 // debugging output cannot break the protocol.
+//
+// Raftworks resumes and merges only results of the same version, which defaults to a checksum of the
+// executable.
 func Serve(hello Hello, newNode func() Node) {
+	if hello.Version == "" {
+		checksum, err := executableChecksum()
+		if err != nil {
+			log.Fatalf("cannot derive a version, so set Hello.Version: %v", err)
+		}
+		hello.Version = checksum
+	}
+
 	replies := os.Stdout
 	os.Stdout = os.Stderr
 	if err := serve(os.Stdin, replies, hello, newNode); err != io.EOF {
 		log.Fatal(err)
 	}
+}
+
+func executableChecksum() (string, error) {
+	name, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	contents, err := os.ReadFile(name)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(contents)), nil
 }
 
 func serve(inputs io.Reader, replies io.Writer, hello Hello, newNode func() Node) error {

@@ -447,6 +447,18 @@ fn disk_is_still_available_in_start() {
 
 #[test]
 #[ignore = "needs Go"]
+fn results_of_another_build_are_not_resumed() {
+    let lab = with_adapter_of_the_guide();
+    let search = "raftworks go fuzz main --seeds 0..2 --json-lines a.jsonl --resume";
+    lab.expect(0, search);
+    lab.expect(0, search);
+
+    let changed = lab.with("2*n > r.size", "n > 1");
+    assert_says(&changed.expect(2, search), &["my-raft"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn event_loop_may_poll() {
     let poll = "for { var task func(); select { case task = <-r.tasks: default: continue }";
     let lab = Lab::new(2024, "channels", "none");
