@@ -102,6 +102,20 @@ fn scenarios_use_every_declared_feature_and_no_other() {
 }
 
 #[test]
+fn an_opening_keeps_to_the_declared_cluster_sizes() {
+    for (sizes, servers) in [([1, 9], 5), ([7, 9], 7), ([3, 3], 3)] {
+        let harness = harness_for::<CoreNode>().capabilities(Capabilities {
+            cluster_sizes: Some(sizes),
+            ..CoreNode::CAPABILITIES
+        });
+
+        let trial = harness.run_seed(19);
+        assert_eq!(trial.scenario().cluster.servers, servers);
+        assert_eq!(trial.result.failure, None);
+    }
+}
+
+#[test]
 fn the_text_of_a_generated_scenario_replays_its_run() {
     let harness = core_without("commit-own-term");
     let failing: Vec<_> = (0..60)

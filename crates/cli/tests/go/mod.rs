@@ -595,6 +595,20 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
 
     #[test]
     #[ignore = "needs Go"]
+    fn opening_finds_a_leader_that_keeps_its_match_indexes() {
+        let fuzz = "raftworks go fuzz . --shrink-time-limit 1s --seeds 19..20";
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, fuzz);
+
+        let lab = lab.with(
+            "make([]int, r.size), make([]int, r.size)",
+            "make([]int, r.size), append(r.matchIndex, make([]int, r.size)...)[:r.size]",
+        );
+        assert_says(&lab.expect(1, fuzz), &["FAILED: Commit Justified"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn openings_find_the_common_bugs_of_snapshots() {
         let fuzz = "raftworks go fuzz . --shrink-time-limit 1s --seeds";
 

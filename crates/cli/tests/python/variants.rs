@@ -264,6 +264,20 @@ fn state_that_is_lost_at_a_restart_has_its_own_sentence_and_key() {
     }
 }
 
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn a_leader_that_returns_must_forget_its_earlier_term() {
+    let search = "fuzz --seeds 19..20 --fail-fast --shrink-time-limit 1ms";
+    run(0, search, "Raft", "");
+
+    for variant in ["KeepsMatchIndex", "CountsOldReplies"] {
+        assert_contains(
+            &run(1, search, variant, ""),
+            &["FAILED: Match Index Truthful"],
+        );
+    }
+}
+
 mod slow {
     use super::*;
 
@@ -340,12 +354,28 @@ mod slow {
 
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn correct_variants_pass_when_a_leader_returns() {
+        for (variant, scenario) in CORRECT {
+            if [FAULTS, READS].contains(&scenario) {
+                run(0, "fuzz --seeds 19..20", variant, "");
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     fn each_opening_finds_its_bug() {
         for (seeds, variant, property) in [
             ("0..1", "JoinsRound", "Linearizability"),
             ("1..2", "ReadsBeforeNoOp", "Linearizability"),
             ("2..3", "KeepsConflictingSuffix", "Log Matching"),
             ("3..4", "RestoresLate", "State Machine Safety"),
+            ("19..20", "KeepsMatchIndex", "State Machine Safety"),
+            (
+                "19..20",
+                "KeepsMatchIndexAmongSeven",
+                "State Machine Safety",
+            ),
         ] {
             let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
             assert_contains(

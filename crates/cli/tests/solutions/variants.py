@@ -662,6 +662,24 @@ class ResetsLogAtStart(Raft):
         self.log = []
 
 
+class KeepsMatchIndex(Raft):
+    def become_leader(self):
+        previous = getattr(self, "match_index", {})
+        super().become_leader()
+        self.match_index.update(previous)
+
+
+class KeepsMatchIndexAmongSeven(KeepsMatchIndex):
+    declares = {"cluster_sizes": [7, 7], "reports_progress": False}
+
+
+class CountsOldReplies(Raft):
+    def on_message(self, sender, message):
+        if message["type"] == "append_reply" and message["success"] and message["term"] < self.term:
+            message = {**message, "term": self.term, "round": 0}
+        super().on_message(sender, message)
+
+
 variant = globals()[sys.argv[1]]
 if "undeclared" not in sys.argv:
     variant.capabilities = {**variant.capabilities, **getattr(variant, "declares", {})}

@@ -37,7 +37,7 @@ const MAX_EVENTS: u64 = 300_000;
 
 /// Generates and runs the scenario for `seed`, up to the first failure that `filter` reports.
 ///
-/// The first few seeds have handwritten faults, and all others have random ones.
+/// A few of the first 20 seeds have handwritten faults, and all others have random ones.
 /// The [scenario](ScenarioWorld::scenario) of the resulting world replays the run.
 pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcome {
     let mut monitor = Monitor::new(filter, MAX_EVENTS);

@@ -6,7 +6,8 @@
 //!
 //! An opening has no expectations, and injects only faults that Raft tolerates. If its situation
 //! does not come about, it is merely an ordinary run. It selects servers by their roles, so that it
-//! suits any cluster size and needs no forced elections.
+//! needs no forced elections, and its `servers` line is only a minimum. If the implementation
+//! allows no such cluster, the seed keeps its random faults.
 
 use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::external::External;
@@ -22,6 +23,7 @@ pub(super) fn opening(implementation: &External, seed: u64) -> Option<Scenario> 
         1 if declared.reads => include_str!("../../openings/new-leader-read.raft"),
         2 if declared.snapshots => include_str!("../../openings/conflicting-suffix.raft"),
         3 if declared.snapshots => include_str!("../../openings/apply-order.raft"),
+        19 => include_str!("../../openings/leader-returns.raft"),
         _ => return None,
     };
 
@@ -33,8 +35,10 @@ pub(super) fn opening(implementation: &External, seed: u64) -> Option<Scenario> 
         _ => true,
     });
 
-    // Fewer than three servers cannot continue without one of them.
-    let fewest = declared.cluster_sizes.map_or(3, |[min, _]| min.max(3));
+    let needed = scenario.cluster.servers;
+    let fewest = declared
+        .cluster_sizes
+        .map_or(needed, |[min, _]| min.max(needed));
     scenario.cluster.servers = (fewest..=fewest + 1).find(|&size| declared.supports_size(size))?;
     Some(scenario)
 }
