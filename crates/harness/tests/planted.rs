@@ -219,7 +219,10 @@ fn a_crash_just_after_a_very_late_message_reveals_a_stale_term() {
         failure.kind,
         FailureKind::Violation(Property::TermMonotonicity)
     );
-    assert!(failure.detail.ends_with("to term 0"), "{report}");
+    assert!(
+        failure.detail.ends_with("in term 0 after its restart"),
+        "{report}"
+    );
 }
 
 /// The log no longer shows that the entry had a command, and no other server has applied it.
