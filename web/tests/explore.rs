@@ -364,7 +364,7 @@ async fn the_sequence_diagram_names_the_steady_load_and_a_pause() {
     page.click("Steady load").await;
     page.click("Sequence").await;
     assert_eq!(page.texts("[data-lane]").last().unwrap(), "steady load");
-    assert!(page.text(".diagram-hint").starts_with("paused"));
+    assert!(page.shows("paused"));
 }
 
 fn says_paused(page: &Page) -> bool {

@@ -49,14 +49,14 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
             </div>
             <div class="diagram-body">
                 <div class="lane-names">
+                    if !is_playing && ui.is_sandbox() {
+                        <b class="pause-note">{ t!("drawing-paused") }</b>
+                    }
                     { for (0..lanes).map(|lane| lane_name(ui, lane, servers)) }
                 </div>
                 { diagram.surface(ui, t!("sequence-spoken", events, lanes)) }
             </div>
             <p class="diagram-hint quiet" data-part="diagram-hint">
-                if !is_playing && ui.is_sandbox() {
-                    <b>{ t!("drawing-paused") }</b>{ " · " }
-                }
                 { hint.as_deref().unwrap_or(t!("sequence-hint")) }
             </p>
         </section>
