@@ -27,7 +27,7 @@ impl Lecture {
                 // A selected server has a Pause button too.
                 "Pause" | "Play" => {
                     page.click_on(&format!(".playback [aria-label={step}]"))
-                        .await
+                        .await;
                 }
                 "Cluster" => page.click_on("[data-command=close-panel]").await,
                 "Cut" => page.click_on("[data-command=cut-sides]").await,
