@@ -7,6 +7,7 @@ use raftworks_fuzz::Verdict;
 use raftworks_harness::FailureKind;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::report::role_name;
+use raftworks_sim::external::NodeErrorKind;
 use raftworks_sim::{Host, Role, Rule};
 use raftworks_view::i18n::time;
 use raftworks_view::panels::members::{MemberRole, effective_configuration, member_role};
@@ -39,6 +40,13 @@ pub(crate) fn text(result: &RunResult) -> String {
         if failure.kind == FailureKind::Expectation {
             add_expectations(&mut out, result);
             add_steps(&mut out, result);
+        }
+
+        // The program may have exited or broken the protocol after that failure.
+        if let Some(error) = world.node_error()
+            && error.kind == NodeErrorKind::Process
+        {
+            let _ = writeln!(out, "\nThe run ended with an error: {error}");
         }
         return out + &program.text();
     }

@@ -86,6 +86,12 @@ const INVALID_FIELD: &str = "
         self.wake_at('soon')
 ";
 
+const EXITS_AT_WRITE: &str = "
+    def on_propose(self, command):
+        import os
+        os._exit(1)
+";
+
 /// Installs a subclass of the example Raft with this `body`.
 fn install_variant(body: &str) {
     install(&format!(
@@ -325,20 +331,22 @@ fn a_saved_scenario_has_the_command_that_reproduces_it() {
 
 #[test]
 #[ignore = "needs Python"]
-fn a_later_protocol_error_does_not_hide_a_broken_rule() {
-    install_variant(&[HIDES_VOTE, INVALID_FIELD].concat());
-    file(
-        "a.raft",
-        b"servers 3\nuntil 1s\nat 800ms write x=1 to leader",
-    );
-
-    for arguments in [
-        "run a.raft",
-        "fuzz a.raft --seeds 0..2 --shrink-time-limit 1ms",
+fn a_broken_rule_and_a_later_error_do_not_hide_each_other() {
+    for (flaw, error) in [
+        (INVALID_FIELD, "soon"),
+        (EXITS_AT_WRITE, "the program exited"),
     ] {
+        install_variant(&[HIDES_VOTE, flaw].concat());
+        file(
+            "a.raft",
+            b"servers 3\nuntil 1s\nat 800ms write x=1 to leader",
+        );
+
+        let search = with_python("fuzz a.raft --seeds 0..2 --shrink-time-limit 1ms");
+        assert_contains(&exits_with(1, &search), &["FAILED: Vote Durable"]);
         assert_contains(
-            &exits_with(1, &with_python(arguments)),
-            &["FAILED: Vote Durable"],
+            &exits_with(1, &with_python("run a.raft")),
+            &["FAILED: Vote Durable", "The run ended with an error", error],
         );
     }
 }
