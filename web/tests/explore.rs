@@ -402,31 +402,31 @@ mod slow {
     use super::*;
 
     #[wasm_bindgen_test]
-    #[ignore = "slow"]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     async fn every_press_is_answered_in_the_next_frame() {
         check_presses(&[3, 7]).await;
     }
 
     #[wasm_bindgen_test]
-    #[ignore = "slow"]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
         check_one_write(&[5, 7]).await;
     }
 
     #[wasm_bindgen_test]
-    #[ignore = "slow"]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     async fn five_quick_writes_take_at_most_eight_seconds() {
         check_five_writes(&[3, 7]).await;
     }
 
     #[wasm_bindgen_test]
-    #[ignore = "slow"]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     async fn the_wait_for_a_retry_shows_something_new_every_two_seconds() {
         check_retry(&[5, 7]).await;
     }
 
     #[wasm_bindgen_test]
-    #[ignore = "slow"]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
     async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
         check_phone_layout(20).await;
     }
