@@ -34,14 +34,27 @@ fn first_failure() -> Output {
 
 #[test]
 #[ignore = "needs PySyncObj"]
-fn the_adapter_conforms_and_passes_without_snapshots() {
+fn the_adapter_conforms() {
     exits_with(0, &fuzz("--conformance", &["--no-snapshots"]));
-    exits_with(0, &fuzz("--seeds 0..30", &["--no-snapshots"]));
 }
 
 #[test]
 #[ignore = "needs PySyncObj"]
-fn the_first_failure_is_the_known_bug() {
+fn without_snapshots_only_the_late_reply_fails() {
+    let search = fuzz("--seeds 0..30 --shrink-time-limit 1ms", &["--no-snapshots"]);
+    assert_contains(
+        &exits_with(1, &search),
+        &[
+            "FAILED: Match Index Truthful in 1 of 30 seeds",
+            "seed 19",
+            "AppendEntriesReply {",
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs PySyncObj"]
+fn the_first_failure_is_the_snapshot_chunk() {
     let text = exits_with(1, &first_failure());
     assert_contains(
         &text,

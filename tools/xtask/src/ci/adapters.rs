@@ -78,13 +78,15 @@ fn require_recent_go() -> TaskResult {
     Ok(())
 }
 
-/// Tests the adapter for PySyncObj, and reproduces its known bug with and without the simulator.
+/// Tests the adapter for PySyncObj, and reproduces its known bugs with and without the simulator.
 fn test_pysyncobj() -> TaskResult {
     let folder = tools::python(&["pysyncobj==0.3.17"], "needed to test its adapter")?;
     let mut test = cargo(&["test", "--workspace", "--quiet", "--test", "all"]);
     test.env("PYSYNCOBJ_PYTHON", folder.join("python"));
     run(test.args(["--", "--ignored", "pysyncobj::"]))?;
-    run(command(folder.join("python")).arg("adapters/pysyncobj/lost_write.py"))
+
+    run(command(folder.join("python")).arg("adapters/pysyncobj/snapshot_chunk.py"))?;
+    run(command(folder.join("python")).arg("adapters/pysyncobj/late_reply.py"))
 }
 
 /// Tests the solutions in Python and Go with all seeds of every stage.

@@ -1,4 +1,4 @@
-"""Reproduces the bug in docs/findings.md with the library's own TCP transport, without the simulator.
+"""Reproduces a bug in docs/findings.md with the library's own TCP transport, without the simulator.
 
 The script fails unless a write is acknowledged and then lost.
 """
