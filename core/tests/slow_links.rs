@@ -407,8 +407,8 @@ const COMPACTING: Load = Load {
     entries_per_snapshot: 1,
 };
 
-/// Returns a leader with an empty log after a snapshot at index 2, which server 3 is receiving.
-fn leader_in_transfer(configure: fn(&mut Config)) -> Host {
+/// Returns a leader with an empty log after a snapshot at index 2, which it has offered to server 3.
+fn leader_offering_snapshot(configure: fn(&mut Config)) -> Host {
     let mut config = Config::new(ServerId(1));
     configure(&mut config);
     let case = Case {
@@ -421,7 +421,12 @@ fn leader_in_transfer(configure: fn(&mut Config)) -> Host {
     let mut leader = case.leader();
     leader.time_out();
     leader.flush();
+    leader
+}
 
+/// Like [`leader_offering_snapshot`], but server 3 has acknowledged the first byte.
+fn leader_in_transfer(configure: fn(&mut Config)) -> Host {
+    let mut leader = leader_offering_snapshot(configure);
     let last = leader.server.snapshot().unwrap().last;
     let reply = Body::InstallSnapshotReply {
         last,
@@ -453,6 +458,25 @@ fn kept_entries_are_released_at_a_limit_and_cause_no_refusal() {
 
     let mut leader = leader_in_transfer(|config| config.max_trailing_bytes = 30);
     assert_eq!(log_lengths(&mut leader, 5), [1, 2, 3, 0, 0]);
+}
+
+#[test]
+fn snapshot_of_a_full_log_keeps_no_entries() {
+    let mut leader = leader_in_transfer(|config| config.max_log_entries = 4);
+    for _ in 0..3 {
+        leader.propose(b"without a snapshot");
+    }
+    assert_eq!(log_lengths(&mut leader, 1), [0]);
+}
+
+#[test]
+fn unanswered_snapshot_keeps_entries_for_only_one_election_timeout() {
+    let mut leader = leader_offering_snapshot(|_| {});
+    assert_eq!(log_lengths(&mut leader, 2), [1, 2]);
+
+    let timeout_us = leader.server.config().election_timeout_max_us;
+    leader.now = leader.now.after_us(timeout_us);
+    assert_eq!(log_lengths(&mut leader, 1), [0]);
 }
 
 #[test]
