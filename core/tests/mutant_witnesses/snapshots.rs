@@ -39,7 +39,8 @@ fn snapshot_transfer_never_rewinds() {
 
 #[test]
 fn old_snapshot_replaces_unapplied() {
-    let mut cluster = Cluster::new(|_| {});
+    // The leader may keep no entries for server 3, which therefore needs a second snapshot.
+    let mut cluster = Cluster::new(|config| config.max_trailing_bytes = 0);
     cluster.server(3).apply_up_to(Index(1));
     cluster.write(1, b"a", &[1, 2]);
     cluster.take_snapshot(1);
@@ -53,6 +54,7 @@ fn old_snapshot_replaces_unapplied() {
     cluster.assert_state(1, "abc");
 
     // A copy of the first snapshot arrives after the second, which is not restored yet.
+    assert_eq!(cluster.server(3).log().base().index, Index(3));
     cluster.release(|message| chunk_offset(message).is_some());
     cluster.exchange_among(&[]);
 
