@@ -6,7 +6,7 @@ use raftworks_check::Property;
 use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_fuzz::swarm;
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario};
-use raftworks_sim::EventKind;
+use raftworks_sim::{EventKind, ServerId};
 
 /// The result of running a scenario to its end.
 struct Outcome {
@@ -68,6 +68,19 @@ scenario_tests! {
     new_server_is_promoted_under_steady_writes: "new-server-under-load",
     regressed_follower_still_confirms_leadership: "regressed-follower-confirms-a-read",
     disks_slower_than_the_timeout_elect_no_leader: "all-disks-slower-than-the-timeout",
+}
+
+#[test]
+fn settle_ignores_what_a_lost_server_has_committed() {
+    let outcome = play(include_str!(
+        "reported/lost-server-has-a-later-snapshot.raft"
+    ));
+    assert_eq!(outcome.skipped, [""; 0]);
+
+    let world = outcome.run.world();
+    let healed = world.healed_quorum().unwrap();
+    assert_eq!(healed.servers, [ServerId(1), ServerId(2)]);
+    assert_eq!(world.leader(), Some(ServerId(1)));
 }
 
 #[test]

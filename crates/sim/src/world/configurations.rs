@@ -22,7 +22,7 @@ impl World {
     /// down.
     pub fn active_configurations(&self) -> Vec<Members> {
         let mut all = ConfigurationsByIndex::new();
-        let mut committed = Index::ZERO;
+        let mut committed = Vec::new();
         for host in &self.hosts {
             let node = &host.node;
             let (base_index, base) = self.base_configuration(host);
@@ -33,7 +33,7 @@ impl World {
 
             for (index, configuration) in std::iter::once((base_index, base)).chain(later) {
                 if index <= node.commit_index() {
-                    committed = committed.max(index);
+                    committed.push((index, generation(&configuration)));
                 }
                 all.entry(index).or_default().push(configuration);
             }
@@ -49,13 +49,18 @@ impl World {
             }
         }
 
-        discard_superseded(&mut all);
+        // A lost server may have committed more entries than the survivors have. That says nothing
+        // about the configurations that they have since appended at the same indexes.
+        let current = all.values().flatten().map(generation).max().unwrap_or(0);
+        let last_committed = committed
+            .into_iter()
+            .filter(|&(_, generation)| generation == current)
+            .map(|(index, _)| index)
+            .max();
 
-        // The configuration at `committed` may have been superseded, so start at the latest one
-        // that remains at or before that index.
-        let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
         all.range(last_committed.unwrap_or_default()..)
             .flat_map(|(_, configurations)| configurations)
+            .filter(|config| generation(config) == current)
             .flat_map(|config| [config.members().cloned(), config.outgoing().cloned()])
             .flatten()
             .collect()
@@ -72,20 +77,12 @@ impl World {
     }
 }
 
-fn discard_superseded(all: &mut ConfigurationsByIndex) {
-    // A forced reconfiguration locks out the servers that it drops, and later changes keep them
-    // locked out. A configuration with fewer locked-out servers therefore predates it.
-    let locked_out = |config: &Arc<Configuration>| {
-        config
-            .members()
-            .map_or(0, |members| members.locked_out().len())
-    };
-    let most = all.values().flatten().map(locked_out).max();
-
-    all.retain(|_, configurations| {
-        configurations.retain(|config| Some(locked_out(config)) == most);
-        !configurations.is_empty()
-    });
+/// Returns a number that grows with each forced reconfiguration that drops servers. It locks them
+/// out, and later changes keep them locked out.
+fn generation(configuration: &Arc<Configuration>) -> usize {
+    configuration
+        .members()
+        .map_or(0, |members| members.locked_out().len())
 }
 
 fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>)> {
