@@ -81,6 +81,7 @@ impl ClientDriver<'_> {
     /// Starts a routed write, or a read if there is no `value`. Returns `false` if the client has
     /// too many pending requests.
     pub(crate) fn submit(&mut self, key: &str, value: Option<&str>, route: Route) -> bool {
+        let route = self.join_waiting_writes(route);
         let client = &mut *self.client;
         if client.in_flight.len() + client.queued.len() >= MAX_OVERLAPPING {
             return false;
@@ -110,6 +111,23 @@ impl ClientDriver<'_> {
             client.queued.push_back(operation);
         }
         true
+    }
+
+    /// Gives `route` the home of the writes that are waiting on its side, so that a later partition
+    /// cannot separate it from them and let it go first.
+    fn join_waiting_writes(&self, route: Route) -> Route {
+        if route.is_addressed {
+            return route;
+        }
+
+        let sides = self.network.sides();
+        let side_of = |server| sides.iter().position(|side| side.contains(&server));
+        let pending = self.client.in_flight.iter().chain(&self.client.queued);
+        let home = pending
+            .filter_map(home_of_waiting_write)
+            .rfind(|&home| side_of(home) == side_of(route.home))
+            .unwrap_or(route.home);
+        Route { home, ..route }
     }
 
     /// Sends a routed request to the leader of its side, if there is one. Abandons a submitted
@@ -152,13 +170,10 @@ impl ClientDriver<'_> {
         sides: &[Vec<ServerId>],
     ) -> bool {
         let operation = &self.client.in_flight[operation_index];
-        let Some(route) = operation.route else {
+        let Some(home) = home_of_waiting_write(operation) else {
             return false;
         };
-        operation.is_write()
-            && !route.is_addressed
-            && route.appended_in.is_none()
-            && leader_near(route.home, sides, self.hosts).map(Host::id) == Some(leader)
+        leader_near(home, sides, self.hosts).map(Host::id) == Some(leader)
             && !self.is_in_flight_to(operation, leader)
     }
 
@@ -372,6 +387,13 @@ impl Host {
         };
         self.holds_read(client, sequence) || self.pending_indexes(client, sequence).any(is_in_log)
     }
+}
+
+/// Returns the home of a write that is routed to a leader, and is in no log yet.
+fn home_of_waiting_write(operation: &PendingOperation) -> Option<ServerId> {
+    let route = operation.route?;
+    let is_waiting = operation.is_write() && !route.is_addressed && route.appended_in.is_none();
+    is_waiting.then_some(route.home)
 }
 
 fn is_transferring(leader: &Host) -> bool {

@@ -26,8 +26,9 @@ const REPAIRS: [&str; 5] = [
     "restart down",
 ];
 
-/// Two writes changed places when a leadership transfer timed out between them.
-const REGRESSION_SEEDS: [u64; 1] = [390];
+/// Two writes changed places when a leadership transfer timed out between them (390), or when a
+/// partition separated them while they waited for a leader.
+const REGRESSION_SEEDS: [u64; 4] = [390, 5_209, 12_458, 16_422];
 
 /// A client and its sequence number.
 type WriteId = (ClientId, u64);
