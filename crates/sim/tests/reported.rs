@@ -166,6 +166,16 @@ fn delayed_election_is_not_a_liveness_failure() {
 }
 
 #[test]
+fn timers_from_earlier_settings_may_delay_the_election() {
+    assert!(recovers(include_str!(
+        "reported/timer-outlasts-its-timeout.raft"
+    )));
+    assert!(recovers(include_str!(
+        "reported/timer-outlasts-its-backoff.raft"
+    )));
+}
+
+#[test]
 fn cluster_recovers_when_only_a_learner_can_win() {
     assert!(recovers(include_str!(
         "reported/only-a-learner-could-win.raft"

@@ -79,8 +79,8 @@ impl LivenessBounds {
         let (_, longest_us) = timeout_spread_and_max(settings);
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
         // An old leader may first have to notice that it has lost its quorum, and a restarted
-        // server must wait out its lease.
-        let start_us = 2 * timeout.max_us;
+        // server must wait out its lease. A running timer may date from earlier settings.
+        let start_us = (2 * timeout.max_us).max(lag.longest_timer_us);
 
         let convergence_us = timeout.max_us + catch_up_us(settings, healed, lag);
         Some(LivenessBounds {
@@ -204,6 +204,8 @@ pub struct ReplicationLag {
     /// Whether one healed server can start elections without requesting a vote from another that
     /// can also campaign.
     pub asymmetric_candidates: bool,
+    /// Longest time left on the timer of a healed server, in microseconds.
+    pub longest_timer_us: u64,
 }
 
 /// Returns the narrowest range and the maximum of the follower and candidate timeouts, in

@@ -482,9 +482,16 @@ fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {
         candidates().any(|other| other.id() != host.id() && !configuration.is_voter(other.id()))
     });
 
+    // The safety checks report a timer that is set too far ahead, so it cannot excuse a bug here.
+    let last_timer = quorum()
+        .filter_map(|host| host.clock().virtual_time(host.node().timer()?))
+        .max();
+    let longest_timer_us = last_timer.map_or(0, |at| at.0.saturating_sub(world.now().0));
+
     ReplicationLag {
         entries,
         snapshot_chunks,
         asymmetric_candidates,
+        longest_timer_us,
     }
 }
