@@ -11,6 +11,8 @@ from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated
 
 ADDRESSES = [f"127.0.0.1:{47311 + n}" for n in range(3)]
 FOLDER = tempfile.TemporaryDirectory()
+# The script takes seconds, so this only detects a hang.
+DEADLINE = time.monotonic() + 300
 
 
 class Store(SyncObj):
@@ -31,6 +33,7 @@ class Store(SyncObj):
 def run(servers, done):
     """Ticks the servers until done() is true. All other servers stand still."""
     while not done():
+        assert time.monotonic() < DEADLINE, "no progress"
         for server in servers:
             server.doTick(0.01)
 
