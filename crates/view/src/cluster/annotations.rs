@@ -181,8 +181,10 @@ pub(super) fn clock(layout: &Layout, time_us: u64) -> SvgPart {
 /// Says beside the clock what the picture does not show: a pause, a wait, repeated elections, or a
 /// label that has no room in its row.
 pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
+    // A digit is 0.7 em wide in the widest common font. The point and the space are narrower, which
+    // leaves a gap after the clock.
     let mut line = clock_line(cx.layout);
-    let clock_width = 0.62 * line.size * i18n::time(cx.pacer.now().0).len() as f64;
+    let clock_width = 0.7 * line.size * i18n::time(cx.pacer.now().0).len() as f64;
     line.at.x += clock_width;
     line.max_width -= clock_width;
 

@@ -260,3 +260,26 @@ fn the_window_follows_the_caption_or_the_end_until_it_is_moved() {
     assert_eq!(screen.text("log-head"), "index 3 4 5 6");
     assert!(screen.part("columns").markup.contains("named"));
 }
+
+#[test]
+fn the_pause_note_keeps_clear_of_the_clock_in_a_wide_font() {
+    // The widths of "1.000 s", "10.000 s" and "100.000 s" in DejaVu Sans Bold.
+    for (at_ms, clock_ems) in [(1_000, 4.11), (10_000, 4.80), (100_000, 5.50)] {
+        let mut screen = Screen::new(PHONE, "servers 5", at_ms);
+        screen.options.pause_note = Some("paused");
+        for size in SIZES {
+            screen.viewport = size;
+            screen.paint();
+
+            // The narrowest views truncate the note after a long clock.
+            if at_ms < 10_000 || size.width > 320.0 {
+                assert_eq!(screen.text("omissions"), "paused", "{at_ms} ms, {size:?}");
+            }
+
+            let left = |key| number(&screen.part(key).markup, "x").unwrap();
+            let font = screen.painter.layout.small_font();
+            let gap_ems = (left("omissions") - left("clock")) / font - clock_ems;
+            assert!(gap_ems >= 0.5, "{gap_ems} em at {at_ms} ms, {size:?}");
+        }
+    }
+}
