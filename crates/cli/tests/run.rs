@@ -565,6 +565,26 @@ fn result_from_a_discarded_entry_is_not_compared_with_that_of_its_retry() {
 }
 
 #[test]
+fn old_majority_that_outlives_a_forced_loss_does_not_violate_exactly_once() {
+    // S1 and S2 still have x=1, and apply the last request beyond the discarded entries.
+    for writes_at_ms in [560, 1_700] {
+        let scenario = format!(
+            "servers 3\nuntil 3s\nat 10ms timeout 1\nat 500ms isolate 3\n\
+             at 550ms write x=1 to 1\nat 700ms force members 3 on 3\n\
+             at {writes_at_ms}ms write y=1 to 1\nthen write y=2 to 1\nthen write y=3 to 1\n\
+             at 2s cas x 1 2 to 1\n"
+        );
+        let output = raftworks_with_stdin(&["run", "-"], &scenario);
+        assert_stdout_contains(&output, "committed data was lost");
+        assert_stdout_contains(&output, "x=2 y=3");
+
+        let text = stdout(&output);
+        assert!(!text.contains("Exactly-Once"), "{text}");
+        assert!(!text.contains("Linearizability"), "{text}");
+    }
+}
+
+#[test]
 fn server_table_abridges_a_large_state() {
     let many_keys = "servers 3\nuntil 3s\nclient pause 1ms keys 100\n";
     let text = stdout(&raftworks_with_stdin(&["run", "-"], many_keys));

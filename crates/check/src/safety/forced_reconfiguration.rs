@@ -84,7 +84,7 @@ impl Checker {
             self.applied.truncate(kept.0 as usize);
             self.sessions.discard_after(kept);
             self.responses.discard_after(kept);
-            self.responses.on_divergence(kept.next(), last);
+            self.responses.on_divergence(kept.next());
         }
     }
 }

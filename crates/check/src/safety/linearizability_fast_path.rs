@@ -34,9 +34,8 @@ pub(super) struct ResponseChecker {
     answered: Index,
     /// Commands that were applied before their clients sent them, which indicates a serious bug.
     premature: Vec<PrematureCommand>,
-    /// Lowest and highest index at which a server may have applied another entry than the reference
-    /// store.
-    diverged: Option<(Index, Index)>,
+    /// Lowest index at which a server may have applied another entry than the reference store.
+    diverged: Option<Index>,
 }
 
 /// A command that was applied although the history has no invocation of it.
@@ -219,11 +218,10 @@ impl ResponseChecker {
         }
     }
 
-    /// Records that a server may have applied other entries than the reference store from `first`
-    /// through `last`.
-    pub(super) fn on_divergence(&mut self, first: Index, last: Index) {
-        let (lowest, highest) = self.diverged.unwrap_or((first, last));
-        self.diverged = Some((lowest.min(first), highest.max(last)));
+    /// Records that a server may have applied another entry than the reference store at `index`.
+    /// Their states can then differ at every later index too.
+    pub(super) fn on_divergence(&mut self, index: Index) {
+        self.diverged = Some(self.diverged.unwrap_or(index).min(index));
     }
 
     /// Undoes the effects of all entries after `kept`. Responses that clients have already received
@@ -336,13 +334,10 @@ impl ResponseChecker {
         };
         key.last_observed = key.last_observed.max(key.version_index(seen));
 
-        // The reference store follows only one entry at each index. Where State Machine Safety has
-        // failed, or a forced reconfiguration has discarded entries, a server may have applied this
-        // command instead, with this result. Only the search for an order can refute the response.
-        if errors.effect.is_some()
-            && let Some((first, last)) = self.diverged
-            && (first..=last).contains(&index)
-        {
+        // The reference store follows only one log. Once State Machine Safety has failed, or a
+        // forced reconfiguration has discarded entries, another log may explain this result. Only
+        // the search for an order can refute the response.
+        if errors.effect.is_some() && self.diverged.is_some_and(|first| index >= first) {
             errors.effect = None;
             errors.state = Some(ViolationDetail::NotLinearizable {
                 client: received.client,

@@ -86,7 +86,7 @@ impl Checker {
             ViolationDetail::AppliedDifferently { server, index }
         });
         if !same {
-            self.responses.on_divergence(index, index);
+            self.responses.on_divergence(index);
             return;
         }
 
