@@ -12,9 +12,25 @@ crdt-legend-partition = Partition
 crdt-legend-request = Request
 crdt-with-raft = With Raft
 crdt-with-crdts = With CRDTs
-crdt-waiting = { $count } waiting
-crdt-accepted = { $count } accepted
-crdt-refused = { $count } refused
+crdt-withdrawals =
+    { $count ->
+        [one] 1 withdrawal
+       *[other] { $count } withdrawals
+    }
+crdt-likes =
+    { $count ->
+        [one] 1 like
+       *[other] { $count } likes
+    }
+crdt-orders =
+    { $count ->
+        [one] 1 order
+       *[other] { $count } orders
+    }
+# These follow a number of requests: "3 orders accepted, 1 refused".
+crdt-waiting = waiting
+crdt-accepted = accepted
+crdt-refused = refused
 crdt-money = { $amount } €
 crdt-no-value = –
 crdt-same-requests = Both systems receive the same requests.

@@ -180,7 +180,8 @@ fn system_view(comparison: &CrdtComparison, system: usize, now: Time) -> SystemV
     let mut responses = Vec::new();
     for (side, counts) in comparison.counts_at(now) {
         let is_violation = side.iter().any(|id| conflicting.contains(id));
-        let summary = summarize_responses(counts[system]);
+        let summary =
+            summarize_responses(counts[system], |count| request_count(comparison.app, count));
         responses.push(summary.map(|text| ComparisonCell { text, is_violation }));
     }
 
@@ -217,18 +218,40 @@ fn conflicting_servers(comparison: &CrdtComparison, system: usize, now: Time) ->
 }
 
 /// Accounts for every request on one side of the partition. Returns `None` if there are none.
-fn summarize_responses(counts: RequestCounts) -> Option<String> {
+///
+/// `first_count` words the first number, so that it can say what is counted.
+fn summarize_responses(
+    counts: RequestCounts,
+    first_count: impl Fn(usize) -> String,
+) -> Option<String> {
+    let outcomes = [
+        (counts.accepted, t!("crdt-accepted")),
+        (counts.rejected, t!("crdt-refused")),
+        (counts.pending, t!("crdt-waiting")),
+    ];
+
     let mut parts = Vec::new();
-    if counts.accepted > 0 {
-        parts.push(t!("crdt-accepted", count = counts.accepted));
-    }
-    if counts.rejected > 0 {
-        parts.push(t!("crdt-refused", count = counts.rejected));
-    }
-    if counts.pending > 0 {
-        parts.push(t!("crdt-waiting", count = counts.pending));
+    for (count, outcome) in outcomes {
+        if count == 0 {
+            continue;
+        }
+        let number = if parts.is_empty() {
+            first_count(count)
+        } else {
+            count.to_string()
+        };
+        parts.push(format!("{number} {outcome}"));
     }
     (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Returns a number of requests to `app` in words, such as "1 withdrawal".
+fn request_count(app: ExampleApp, count: usize) -> String {
+    match app {
+        ExampleApp::Bank => t!("crdt-withdrawals", count),
+        ExampleApp::Likes => t!("crdt-likes", count),
+        ExampleApp::Seats => t!("crdt-orders", count),
+    }
 }
 
 fn value_cell(app: ExampleApp, value: i64) -> ComparisonCell {

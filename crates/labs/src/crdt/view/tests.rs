@@ -27,8 +27,8 @@ fn bank_demo_narrates_each_stage() {
     let comparison = run_builtin(ExampleApp::Bank);
     for (ms, headline, drawn, count) in [
         (1_000, t!("crdt-same-requests"), ">100\u{a0}€<", 10),
-        (3_000, t!("crdt-partitioned"), ">1 waiting<", 1),
-        (4_500, t!("crdt-overpaid"), ">1 accepted<", 3),
+        (3_000, t!("crdt-partitioned"), ">1 withdrawal waiting<", 1),
+        (4_500, t!("crdt-overpaid"), ">1 withdrawal accepted<", 3),
         (6_000, "60\u{a0}€ overdrawn", ">\u{2212}60\u{a0}€<", 5),
     ] {
         let view = at(&comparison, ms);

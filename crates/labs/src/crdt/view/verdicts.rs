@@ -80,7 +80,8 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
 }
 
 fn responses(counts: RequestCounts) -> Option<String> {
-    let summary = summarize_responses(counts)?;
+    // The heading of the row says what is counted.
+    let summary = summarize_responses(counts, |count| count.to_string())?;
     Some(match counts.after_healing {
         0 => summary,
         count => t!("crdt-after-healing", summary, count),
