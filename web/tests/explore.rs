@@ -9,6 +9,22 @@ use crate::support::{Device, FRAME_MS, Page};
 const CARD: &str = "[data-key=client-0]";
 
 #[wasm_bindgen_test]
+async fn an_events_source_line_stays_above_the_buttons() {
+    let page = Page::scenario("servers 3\nat 0s campaign 1\nat 60ms read x to 1\n").await;
+    let is_inside = "document.querySelector('.sentence').getBoundingClientRect().bottom <=
+        document.querySelector('.narration-text').getBoundingClientRect().bottom";
+
+    let mut longest = 0;
+    for _ in 0..30 {
+        page.press("ArrowRight").await;
+        let headline = page.text(".headline");
+        assert_eq!(page.eval(is_inside), true, "{headline}");
+        longest = longest.max(headline.len());
+    }
+    assert!(longest > 70, "no headline was long");
+}
+
+#[wasm_bindgen_test]
 async fn every_press_is_answered_in_the_next_frame() {
     check_presses(&[5]).await;
 }
