@@ -71,9 +71,11 @@ const SETUP_HELP =
   'Copy the files of the raft-playground package to your site and set the player attribute: for example, copy node_modules/raft-playground to public/raft-playground and set player="/raft-playground/".';
 const FRAMING_HELP =
   "If it is served with X-Frame-Options or frame-ancestors, set them to SAMEORIGIN and 'self'. If this page has a Content Security Policy, it needs frame-src 'self'.";
+const BROWSER_HELP = "The browser may also be too old.";
 const REDIRECT_HELP = "Configure the server to send embed.html without that redirect.";
 const POLICY_HELP =
   "If this page has a Content Security Policy, serve the player from your own origin.";
+const UNSUPPORTED = "Raft playground: The player could not start. The browser may be too old.";
 
 const STYLES = `
   :host { display: block; position: relative; max-width: 100%; }
@@ -212,7 +214,7 @@ async function fetchPlayer(folder) {
 /** Returns the error message for a player whose frame has loaded but does not answer. */
 async function explainSilence({ url, redirectedFrom, isLocal }) {
   const help = isLocal ? FRAMING_HELP : POLICY_HELP;
-  if (!redirectedFrom) return `The player at ${url} did not start. ${help}`;
+  if (!redirectedFrom) return `The player at ${url} did not start. ${help} ${BROWSER_HELP}`;
 
   // A redirect to embed/ makes the player look for its files in a folder that does not exist.
   const failure = `The player at ${redirectedFrom}, which redirects to ${url}, did not start.`;
@@ -993,7 +995,30 @@ for (const name of BOOLEAN_ATTRIBUTES) {
   });
 }
 
+/** Returns whether the element can start. Before 16.4, Safari cannot construct a style sheet. */
+function isSupported() {
+  try {
+    new CSSStyleSheet().replaceSync("");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Takes the place of the element where it cannot start, so that no poster waits for it forever. */
+class UnsupportedElement extends (globalThis.HTMLElement ?? class {}) {
+  constructor() {
+    super();
+    const message = createElement("p", {}, UNSUPPORTED);
+    message.setAttribute("role", "alert");
+    this.attachShadow({ mode: "open" }).append(message);
+  }
+}
+
 // If a page loads two copies of this script, the first one wins.
 if (globalThis.customElements && !customElements.get("raft-playground")) {
-  customElements.define("raft-playground", RaftPlaygroundElement);
+  customElements.define(
+    "raft-playground",
+    isSupported() ? RaftPlaygroundElement : UnsupportedElement,
+  );
 }

@@ -102,13 +102,14 @@ async function importProgram() {
   }
 }
 
-async function boot() {
-  if (typeof WebAssembly !== "object") {
-    say("The playground requires WebAssembly, which this browser does not support.");
-    return;
-  }
+// The files have arrived, but do not run. Browsers throw different errors for each of these causes.
+const CAUSES =
+  "The browser may be too old, a security setting may block WebAssembly, or a download may be damaged. Reload the page, or try a newer browser.";
 
+async function boot() {
   try {
+    if (typeof WebAssembly !== "object") throw new Error("WebAssembly is not available.");
+
     const [bytes, program] = await Promise.all([
       download("raftworks-web_bg.wasm", { options: isPage ? AS_PRELOADED : {} }),
       importProgram(),
@@ -118,11 +119,10 @@ async function boot() {
     if (isPage) addEventListener("online", () => location.reload(), { once: true });
 
     // The guard reports panics.
-    if (!window.raftworksGuard?.isDown()) {
-      const detail =
-        error instanceof FileError ? error.message : "Check the connection and reload the page.";
-      say(`The simulator could not be loaded. ${detail}`);
-    }
+    if (!window.raftworksGuard?.isDown())
+      say(
+        `The simulator could not be loaded. ${error instanceof FileError ? error.message : CAUSES}`,
+      );
     throw error;
   }
 }

@@ -323,7 +323,11 @@
 
   addEventListener("unhandledrejection", ({ reason }) => {
     if (window.raftworks) return;
-    fail(`The player could not be loaded: ${reason?.message}`, { isDownload: true });
+    // boot.js has explained the failure, unless the app has crashed.
+    const explanation = document.querySelector("#boot.is-problem")?.textContent;
+    // A browser that cannot compile the player would only fail again.
+    const isDownload = !["CompileError", "SyntaxError"].includes(reason?.name);
+    fail(explanation ?? `The player could not be loaded: ${reason?.message}`, { isDownload });
   });
   // The error event of a script that fails to load does not bubble.
   addEventListener(

@@ -42,6 +42,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
             missing_file,
         )
     },
+    test(
+        "a_browser_that_cannot_run_the_player_is_told_so",
+        "blank/host.html",
+        old_browser,
+    ),
     network(
         "the_first_animation_plays_and_the_main_module_is_retried",
         "index.html",
@@ -187,6 +192,42 @@ fn missing_file(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     }
 
     // Discard the errors for the deleted files.
+    browser.take_console_errors().map(drop)
+}
+
+fn old_browser(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("old-{}", browser.kind()))?;
+    let own = TestServer::start(copy.folder())?;
+    let blames_browser = r"
+        const figure = document.querySelector('raft-playground');
+        const text = document.body.innerText + figure?.shadowRoot?.textContent;
+        const status = figure?.querySelector('.figure-loading');
+        return text.includes('may be too old') && !status?.checkVisibility();";
+
+    // Safari 15 does not know this keyword, and so refuses to compile the module.
+    for page in ["index.html", "embed.html"] {
+        copy.replace(page, " 'wasm-unsafe-eval'", "")?;
+    }
+    visit(browser, &own, "index.html")?;
+    browser.wait("the playground's message", blames_browser)?;
+
+    visit(browser, &own, "blank/host.html")?;
+    let body = r#"
+        await import("/raft-playground.js");
+        const [player] = mount("<raft-playground scenario=leader-crash></raft-playground>");
+        contains("the error", await rejection(player.state()), "may be too old");"#;
+    element::script(browser, body)?;
+
+    // Safari 16.3 cannot construct a style sheet, and Safari 14 cannot parse the element's script.
+    let faults = [
+        ("export", "CSSStyleSheet = Node; export"),
+        ("CSSStyleSheet = Node", "?"),
+    ];
+    for (old, new) in faults {
+        copy.replace("raft-playground.js", old, new)?;
+        visit(browser, &own, "questions/two-leaders/")?;
+        browser.wait("the figure's message", blames_browser)?;
+    }
     browser.take_console_errors().map(drop)
 }
 
