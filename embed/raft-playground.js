@@ -867,7 +867,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       this.#updateTheme();
       // Google's translator would otherwise apply the frame's `translate` to the player as well.
       if (frame.contentDocument) frame.contentDocument.documentElement.translate = this.translate;
-      session.post({ hello: true, recording: session.recording });
+      const wasClicked = this.#keyword("loading") === "click";
+      session.post({ hello: true, recording: session.recording, wasClicked });
     };
     frame.addEventListener("load", onLoad, { signal });
 

@@ -81,6 +81,14 @@
     }),
   );
 
+  /** The calls that stand for a control on the embedding page. The element makes others by itself. */
+  const USER_CALLS = ["play", "step", "seek", "act"];
+
+  /** Lets the announcer speak. A player is silent until its reader uses it. */
+  const markAsUsed = () => dispatchEvent(new Event("raftworks:used"));
+  /** Whether the reader has pressed the element's own button to load the player. */
+  let wasClicked = false;
+
   /** Returns the values that the element's properties and events are derived from. */
   function snapshot() {
     const state = raftworks.state();
@@ -189,6 +197,8 @@
   }
 
   function start() {
+    if (wasClicked) markAsUsed();
+
     // The first report compares with this, and so announces the initial playback, caption and leader.
     previous = { ...snapshot(), paused: true, caption: null, leader: null };
     post({ state: { ...snapshot(), paused: true } });
@@ -287,6 +297,7 @@
   }
 
   function answer({ call, name, argument }) {
+    if (USER_CALLS.includes(name)) markAsUsed();
     try {
       const value = CALLS.get(name)(argument);
       // The state goes first, so that the element is up to date when the promise resolves.
@@ -341,6 +352,7 @@
     if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;
     if (data.appearance) setAppearance(data.appearance);
     if (typeof data.recording === "string") recording.resolve(data.recording);
+    if (data.wasClicked) wasClicked = true;
     if (data.hello && !isConnected) connect();
     if (CALLS.has(data.name)) answer(data);
   });

@@ -61,6 +61,13 @@
     window.location.reload();
   };
 
+  // The app saves Explore's run when the page unloads, and that run may have caused the crash. This
+  // listener is added after the app's, so it has the last word.
+  const startOverAt = (link) => {
+    addEventListener("pagehide", () => sessionStorage.removeItem("raftworks-explore"));
+    reloadAt(link);
+  };
+
   const button = (id, textContent, onclick) =>
     element("button", { className: "button", id, type: "button", textContent, onclick });
 
@@ -99,7 +106,7 @@
         "div",
         { className: "actions" },
         button("go-on", "Resume from the last good state", () => reloadAt(link)),
-        button("start-over", "Start over", () => reloadAt(start.href)),
+        button("start-over", "Start over", () => startOverAt(start.href)),
       ),
     );
     if (unsaved) dialog.lastChild.before(unsavedFileLink());

@@ -67,6 +67,11 @@ pub fn start() {
             continue_placeholder(&player);
         }
 
+        // An embed and the first screen run by themselves, beside text that the visitor is reading.
+        let is_untouched = player.shows_introduction() && platform::placeholder_taps().is_empty();
+        app::announcer::install(&player, &root, is_embed || is_untouched);
+        app::focus_rescue::install(&root);
+
         root.set_inner_html("");
         mount(root, player.clone(), state);
         player.start();
@@ -83,7 +88,7 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
 /// Opens the run in the URL, or else the first screen, and returns the initial UI state.
 fn open_playground(player: &Player) -> AppState {
     let fragment = platform::fragment();
-    url_sync::restore_explore_run(player, &fragment);
+    player.load_session();
 
     if fragment.is_empty() {
         tabs::enter(player, Tab::Learn);
@@ -92,7 +97,9 @@ fn open_playground(player: &Player) -> AppState {
 
     match url_sync::open(player, &fragment) {
         Ok((tab, lab_query)) => {
-            url_sync::restore_explore_history(player);
+            if tab == Tab::Explore {
+                player.restore_history();
+            }
             let mut state = initial_state(tab).with_change(&lab_query);
             state.is_presenting = share_link::is_presentation(&fragment);
             state
@@ -137,7 +144,7 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
         embedding: Some(embedding),
         ..initial_state(Tab::Explore)
     };
-    Ok(state.with_change(&UiChange::ShowRecording(player.shows_recording())))
+    Ok(state.with_change(&UiChange::ShowRun(player.run_kind())))
 }
 
 /// Decodes the settings in an embed's URL. If `start` or `end` names a caption, finding it means

@@ -33,6 +33,12 @@ mod presentation;
 #[cfg(target_arch = "wasm32")]
 mod rewind;
 #[cfg(target_arch = "wasm32")]
+mod routes;
+#[cfg(target_arch = "wasm32")]
+mod screen_readers;
+#[cfg(target_arch = "wasm32")]
+mod session;
+#[cfg(target_arch = "wasm32")]
 mod share_links;
 #[cfg(target_arch = "wasm32")]
 mod steps;

@@ -135,10 +135,7 @@ async fn the_result_of_an_embedded_challenge_takes_the_focus_from_its_button() {
     page.eval("document.querySelector('.challenge-bar .pill').focus()");
     page.eval("document.activeElement.click()");
     page.wait_for_text("Solved").await;
-    assert_eq!(
-        page.eval("document.activeElement.className"),
-        "narration-text"
-    );
+    assert!(page.has_focus_on(".narration-text"));
 }
 
 #[wasm_bindgen_test]

@@ -4,10 +4,10 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::Page;
 
-const ELECTION: &str = include_str!("../../static/article/election.raft");
+pub(crate) const ELECTION: &str = include_str!("../../static/article/election.raft");
 const OUTCOME: &str = "[data-part=outcome]";
 
-async fn figure(text: &str) -> Page {
+pub(crate) async fn figure(text: &str) -> Page {
     let text = js_sys::encode_uri_component(text);
     Page::embed(&format!("controls=button&text={text}")).await
 }

@@ -6,8 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::support::{Device, Page};
 
 /// An election that starts at once, in which each message takes 10 ms.
-const ELECTION: &str = "servers 3\nlatency 10ms\nat 0s timeout 1\n";
-const DECISIONS: &str = "[data-part=decisions]";
+pub(crate) const ELECTION: &str = "servers 3\nlatency 10ms\nat 0s timeout 1\n";
 
 pub(crate) fn is_playing(page: &Page) -> bool {
     page.state()["playing"] == true
@@ -74,7 +73,6 @@ async fn single_steps_show_words_and_labels() {
     assert_eq!(page.state()["event"], event + 1);
     assert!(page.texts(".decision").concat().contains("votes for S1"));
     assert!(page.texts(".message").concat().contains("vote?"));
-    assert_eq!(page.text(DECISIONS), "", "the caption describes the event");
 
     page.click("Step back").await;
     assert_eq!(page.digest(), digest);
@@ -161,22 +159,6 @@ async fn captions_are_timed_where_there_is_no_next_button() {
 
     check(Page::embed("scenario=leader-crash").await).await;
     check(Page::open("#v=2&scenario=leader-crash&present=1").await).await;
-}
-
-#[wasm_bindgen_test]
-async fn screen_readers_hear_of_a_win_once() {
-    let page = Page::scenario(&format!("{ELECTION}when leader say \"Done.\"\n")).await;
-    page.click("Next").await;
-    page.advance_until(|| !is_playing(&page)).await;
-    assert!(page.text(DECISIONS).contains("S1 wins"));
-
-    // Without a narration, the status reports the leader.
-    load(&page, ELECTION).await;
-    page.click("Play").await;
-    page.advance_until(|| !page.text(DECISIONS).is_empty())
-        .await;
-    assert!(!page.text(DECISIONS).contains("wins"));
-    assert!(page.text("[data-part=sentence][aria-live]").contains("S1"));
 }
 
 #[wasm_bindgen_test]

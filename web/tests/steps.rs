@@ -17,14 +17,6 @@ const QUIZ: &str = "servers 3\n\
     at 1ms ask \"Will it lead?\" wrong \"Always\" right \"For now\" because \"It may crash.\"\n\
     then after 1ms say \"Later.\"\n";
 
-/// Script that records each text that the caption's live region announces.
-const RECORD_ANNOUNCEMENTS: &str = "(() => {
-    window.said = [];
-    const region = document.querySelector('.sentence[aria-live]');
-    new MutationObserver(() => region.textContent && said.push(region.textContent))
-        .observe(region, { childList: true, subtree: true, characterData: true });
-})()";
-
 async fn finish_step(page: &Page) {
     assert!(is_playing(page));
     page.advance_until(|| !is_playing(page)).await;
@@ -58,7 +50,7 @@ async fn steps_hold_replay_and_skip() {
         load(&page, LESSON).await;
         page.api("seekTime(400000)").await;
         assert_eq!(page.text(".sentence strong"), "<i>term</i>");
-        page.eval(RECORD_ANNOUNCEMENTS);
+        page.listen().await;
 
         page.click_on(NEXT).await;
         assert_eq!(page.text(STEP), "2 of 3");
@@ -77,7 +69,9 @@ async fn steps_hold_replay_and_skip() {
         page.click_on(NEXT).await;
         page.press("ArrowRight").await;
         assert!(!is_playing(&page));
-        assert_eq!(page.eval("said.join(' ')"), "Two. Three.");
+        let speech = page.listen().await;
+        assert!(speech.ends_with("Two. Three."), "{speech}");
+        assert_eq!(speech.matches("Two.").count(), 1, "{speech}");
 
         page.click("Back").await;
         assert_eq!(page.text(CAPTION), "Two.");

@@ -132,20 +132,21 @@ async fn panels_leave_the_picture_in_place_on_a_phone() {
     let picture = bounds(".stage");
     assert_eq!([&picture["width"], &picture["height"]], [374, 380]);
 
+    for view in ["Sequence", "Cluster"] {
+        page.click("More controls").await;
+        page.click_on(&format!("[data-projection={view}]")).await;
+        assert_eq!(bounds(".stage"), picture, "{view}");
+        assert_eq!(page.count("[data-part=diagram]") == 1, view == "Sequence");
+    }
+
     for control in [
         "[data-command=more-tools]",
-        "[data-projection=Sequence]",
-        "[data-projection=Cluster]",
         "[data-tab=events]",
         "[data-key=server-5]",
     ] {
         page.click_on(control).await;
         assert_eq!(bounds(".stage"), picture, "{control}");
         assert_eq!(bounds(".open-panel")["top"], picture["bottom"], "{control}");
-        assert_eq!(
-            page.count("[data-part=diagram]") == 1,
-            control.contains("Sequence")
-        );
     }
 
     page.click_on("[data-command=close-panel]").await;

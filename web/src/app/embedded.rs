@@ -43,8 +43,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let is_lazy = |view: &EmbedView| needs_panels(&ui.state, *view);
     let lazy = use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy));
     let labs = use_lazy::<Labs>(ui, is_crdt);
-    let failures = use_lazy::<Failures>(ui, ui.state.is_recording);
-    let recording = failures.filter(|_| ui.state.is_recording);
+    let failures = use_lazy::<Failures>(ui, ui.state.is_recording());
+    let recording = failures.filter(|_| ui.state.is_recording());
 
     use_menu_shortcuts(ui);
     let failure = use_failure(ui, recording.map(|module| module.analyzer));
@@ -61,7 +61,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let class = classes!(
         "player",
         "embed",
-        ui.state.is_recording.then_some("recording"),
+        ui.state.is_recording().then_some("recording"),
         (!has_controls && !ui.state.is_figure()).then_some("is-watched"),
         ui.state.is_figure().then_some("figure"),
         is_challenge.then_some("challenge"),
@@ -73,7 +73,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
             <div {class}>
                 if let Some(labs) = labs.filter(|_| is_crdt) {
                     { (labs.crdt_embed)(ui) }
-                } else if ui.state.is_recording {
+                } else if ui.state.is_recording() {
                     if let Some(recording) = recording {
                         { (recording.recording)(ui, Part::Caption) }
                         <div class="views">
@@ -113,7 +113,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 
 fn needs_panels(state: &AppState, view: EmbedView) -> bool {
     match view {
-        EmbedView::Cluster => state.is_recording && state.main_view != MainView::Cluster,
+        EmbedView::Cluster => state.is_recording() && state.main_view != MainView::Cluster,
         EmbedView::Crdt => false,
         EmbedView::RecordingPanels => {
             !matches!(state.panel, None | Some(Panel::Properties | Panel::Steps))

@@ -55,8 +55,6 @@ pub(super) fn execute_command(
             player.open_new_cluster(servers);
             player.autoplay();
             dispatcher.dispatch(UiChange::SwitchTab(Tab::Explore));
-            dispatcher.dispatch(UiChange::EndPartition);
-            dispatcher.dispatch(UiChange::Select(Selection::Nothing));
         }
         UiCommand::OpenInExplore => open_in_explore(player),
         UiCommand::DisableRule(rule) => {
@@ -73,7 +71,6 @@ pub(super) fn execute_command(
         UiCommand::CloseRecording => {
             let tab = player.close_recording();
             tabs::enter(player, tab);
-            dispatcher.dispatch(UiChange::ShowRecording(false));
             dispatcher.dispatch(UiChange::SwitchTab(tab));
         }
         UiCommand::Build(command) => {

@@ -5,6 +5,7 @@
 //! directly: they emit commands, which the root executes.
 //!
 //! - `shortcuts`: keyboard shortcuts.
+//! - `announcer`, `focus_rescue`: speech for screen readers, and a focus that is never lost.
 //! - `url_sync`: keeps the URL in sync with the UI.
 //! - `embedded`: the embedded player.
 //! - `js_api`: `window.raftworks`.
@@ -12,8 +13,10 @@
 //! - `playground`: the layout of the full playground.
 //! - `execute_command`: executes the commands.
 
+pub(crate) mod announcer;
 mod embedded;
 mod execute_command;
+pub(crate) mod focus_rescue;
 pub mod js_api;
 mod playground;
 mod shortcuts;
@@ -29,7 +32,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
 use yew::prelude::*;
 
-use crate::components::status_bar::{Announcements, StatusBar};
+use crate::components::status_bar::StatusBar;
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
 
@@ -80,7 +83,7 @@ pub fn App(props: &AppProps) -> Html {
         state: Rc::clone(&store.0),
         run,
     };
-    let status = html! { <><StatusBar ..ui.clone() /><Announcements ..ui.clone() /></> };
+    let status = html! { <StatusBar ..ui.clone() /> };
     let content = match &ui.state.embedding {
         None => html! { <Playground ..ui /> },
         Some(embedding) => {

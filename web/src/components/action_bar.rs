@@ -6,6 +6,7 @@ use raftworks_sim::{Action, InFlightPolicy, Selector, ServerId};
 use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands};
 use raftworks_view::app::labels;
 use raftworks_view::app::state::{Panel, UiChange};
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -20,8 +21,7 @@ use crate::player::UpdateRate;
 /// Renders the bar, if one is needed. `has_panels` is `false` in an embed, and until the panels
 /// have been downloaded.
 pub fn render(ui: &UiContext, has_panels: bool) -> Html {
-    let shows_panel = ui.state.panel.is_some() && !ui.state.is_presenting;
-    let is_in_panel = has_panels && (ui.is_sandbox() || shows_panel);
+    let is_in_panel = has_panels && ui.has_panel_area();
     html! {
         if ui.state.partition_side.is_some() {
             <PartitionBar ..ui.clone() />
@@ -155,6 +155,10 @@ fn PartitionBar(ui: &UiContext) -> Html {
         t!("player-one-side", servers = view.names.join(", "))
     };
 
+    // Until a server is chosen, the description is the bar's name, which the focus announces.
+    let spoken = (!view.names.is_empty())
+        .then(|| join_sentences(&[&description, view.note.as_deref().unwrap_or_default()]));
+
     let disabled = !view.is_complete;
     let onclick = {
         let ui = ui.clone();
@@ -172,7 +176,7 @@ fn PartitionBar(ui: &UiContext) -> Html {
             role="group"
             aria-labelledby={label_id(t!("player-choose-sides"))}
         >
-            <p aria-live="polite">{ description }{ health_note(view.note.as_deref()) }</p>
+            <p data-announce={spoken}>{ description }{ health_note(view.note.as_deref()) }</p>
             <button type="button" class="tool is-filled" data-command="cut-sides" {disabled} {onclick}>
                 { t!("player-cut") }
             </button>

@@ -49,7 +49,7 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
     });
     html! {
         if let Some(outcome) = &*outcome {
-            <p class="more bet-outcome" data-part="outcome">{ outcome }</p>
+            <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()}>{ outcome }</p>
         }
     }
 }

@@ -7,7 +7,8 @@ use raftworks_view::app::commands::{UiCommand, client_buttons, has_cut_links, ne
 use raftworks_view::app::figure::Phase;
 use raftworks_view::app::sandbox::without_script;
 use raftworks_view::app::share_link::{self, ShareLink};
-use raftworks_view::explain::narration::status_text;
+use raftworks_view::explain::narration::{spoken_status, status_text};
+use raftworks_view::markup::emphasis;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
@@ -22,9 +23,9 @@ use crate::player::{Playback, Player};
 pub(crate) fn FigureControls(ui: &UiContext) -> Html {
     let player = &ui.player;
     let view = use_player(player, |player, _, playhead| {
-        (player.read(label_and_text), playhead.playing)
+        (player.read(FigureTexts::of), playhead.playing)
     });
-    let ((label, text), is_playing) = &*view;
+    let (texts, is_playing) = &*view;
     let title = player.with(|run, _| match run.scenario().title.as_str() {
         "" => t!("player-own-scenario").to_owned(),
         title => title.to_owned(),
@@ -33,30 +34,52 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
     html! {
         <section class="figure-controls">
             <h1 class="hidden">{ title }</h1>
-            <button type="button" data-command="figure" onclick={ui.update_on_click(press)}>{ label }</button>
+            <button type="button" data-command="figure" onclick={ui.update_on_click(press)}>{ &texts.label }</button>
             { play_button(ui, *is_playing) }
             { icon_button("reset", t!("figure-reset"), Icon::Replay, ui.update_on_click(Playback::reset_figure)) }
             { explore_link(player) }
             // Keyboard users must be able to scroll a long status.
-            <p data-part="outcome" aria-live="polite" tabindex="0">{ emphasized(text) }</p>
+            <p data-part="outcome" data-announce={texts.spoken.clone()} tabindex="0">
+                { emphasized(&texts.caption) }
+            </p>
         </section>
     }
 }
 
-fn label_and_text(playback: &Playback) -> (String, String) {
-    match playback.figure() {
-        Some((figure, Phase::At(index))) if !playback.has_stop() => {
-            let step = &figure.steps[index];
-            (step.label.clone(), step.caption.clone())
-        }
-        Some((_, Phase::Unscripted)) => {
-            let (headline, details) = status_text(playback.run());
-            let (label, _) = experiment(playback.run());
-            (label, headline + " " + &details)
-        }
-        // The figure is between two steps, or has yet to be opened.
-        Some((_, Phase::At(_) | Phase::Before(_))) | None => {
-            (t!("player-skip").to_owned(), String::new())
+#[derive(PartialEq, Default)]
+struct FigureTexts {
+    /// The label of the main button.
+    label: String,
+    caption: String,
+    /// The caption for a screen reader.
+    spoken: String,
+}
+
+impl FigureTexts {
+    fn of(playback: &Playback) -> FigureTexts {
+        let run = playback.run();
+        match playback.figure() {
+            Some((figure, Phase::At(index))) if !playback.has_stop() => {
+                let step = &figure.steps[index];
+                FigureTexts {
+                    label: step.label.clone(),
+                    caption: step.caption.clone(),
+                    spoken: emphasis::plain(&step.caption),
+                }
+            }
+            Some((_, Phase::Unscripted)) => {
+                let (headline, details) = status_text(run);
+                FigureTexts {
+                    label: experiment(run).0,
+                    caption: headline + " " + &details,
+                    spoken: spoken_status(run),
+                }
+            }
+            // The figure is between two steps, or has yet to be opened.
+            Some((_, Phase::At(_) | Phase::Before(_))) | None => FigureTexts {
+                label: t!("player-skip").to_owned(),
+                ..FigureTexts::default()
+            },
         }
     }
 }

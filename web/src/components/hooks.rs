@@ -1,5 +1,5 @@
 //! Yew hooks that re-render a component when the simulation or its playback state changes, or a
-//! DOM element is resized. Others keep the focus from getting lost, and load a style sheet.
+//! DOM element is resized. Another loads a style sheet.
 
 use std::rc::Rc;
 
@@ -98,38 +98,6 @@ fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>
         refresh.emit(());
         move || drop(subscription)
     });
-}
-
-/// Moves the focus to the first visible of `fallbacks` if a rendering removes or hides the focused
-/// element inside `container`. All of them are CSS selectors.
-#[hook]
-pub fn use_focus_rescue(container: &'static str, fallbacks: &'static [&'static str]) {
-    // Of several renderings in a row, only the last runs its effect, and by then the focus is lost.
-    let had_focus = use_mut_ref(|| None);
-    if let Some(focused) = platform::document().and_then(|document| document.active_element())
-        && let Ok(Some(_)) = focused.closest(container)
-    {
-        had_focus.replace(Some(focused));
-    }
-
-    use_effect(move || {
-        let previous = had_focus.take();
-        let is_lost = previous.is_some_and(|focused| !is_shown(&focused));
-        if is_lost
-            && find_shown(":focus").is_none()
-            && let Some(fallback) = fallbacks.iter().copied().find_map(find_shown)
-        {
-            platform::focus(&fallback);
-        }
-    });
-}
-
-fn find_shown(selector: &str) -> Option<Element> {
-    platform::query_selector(selector).filter(is_shown)
-}
-
-fn is_shown(element: &Element) -> bool {
-    element.get_bounding_client_rect().width() > 0.0
 }
 
 /// Downloads a style sheet of the site, and returns whether it applies.

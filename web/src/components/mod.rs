@@ -30,9 +30,7 @@ pub mod toolbar;
 use std::rc::Rc;
 
 pub use button::{button, button_if, file_button, text_button, with_tooltip};
-pub use hooks::{
-    use_focus_rescue, use_free_play, use_player, use_size, use_style_sheet, use_view_model,
-};
+pub use hooks::{use_free_play, use_player, use_size, use_style_sheet, use_view_model};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
 use raftworks_view::selection::Selection;
@@ -54,7 +52,7 @@ pub struct UiContext {
 impl UiContext {
     /// Returns whether the current tab and its run offer `command`.
     pub fn offers(&self, command: &UiCommand) -> bool {
-        command.is_available(self.state.is_recording)
+        command.is_available(self.state.is_recording())
             && command.is_available_in(self.state.tab)
             && self.player.with(|run, _| command.is_supported(run.world()))
     }
@@ -62,6 +60,12 @@ impl UiContext {
     /// Returns whether the page shows Explore with all of its controls.
     pub fn is_sandbox(&self) -> bool {
         is_sandbox(&self.player, &self.state)
+    }
+
+    /// Returns whether the column beside the cluster shows panels, and with them the commands of
+    /// the selection.
+    pub fn has_panel_area(&self) -> bool {
+        self.is_sandbox() || self.state.shows_panel()
     }
 
     /// Returns whether presentation mode leaves only the caption beside the cluster. Explore keeps

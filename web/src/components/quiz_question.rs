@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use raftworks_scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
-use raftworks_view::explain::narration::split_cue;
+use raftworks_view::explain::narration::{join_sentences, split_cue};
+use raftworks_view::markup::emphasis;
 use raftworks_view::t;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -46,6 +47,16 @@ pub(crate) fn use_question(player: &Player) -> Html {
         return html! { <div ref={container} class="question-place" /> };
     };
     let (explanation, cue) = split_cue(&question.explanation);
+    let feedback = match answer {
+        Some(Answer::Chosen(chosen)) => {
+            Some(answer_feedback::feedback(*chosen == question.correct_index))
+        }
+        _ => None,
+    };
+    let spoken = join_sentences(&[
+        feedback.unwrap_or_default(),
+        &emphasis::plain(&question.explanation),
+    ]);
     let choices = question
         .choices
         .iter()
@@ -57,11 +68,11 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div class="choices">
                     { for choices }
                 </div>
-                <div role="status" class="verdict">
-                    if let Some(answer) = answer {
-                        <p data-part="verdict">
-                            if let Answer::Chosen(chosen) = answer {
-                                <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }
+                <div class="verdict">
+                    if answer.is_some() {
+                        <p data-part="verdict" data-announce={spoken}>
+                            if let Some(feedback) = feedback {
+                                <b>{ feedback }</b>{ " " }
                             }
                             { emphasized(explanation) }
                         </p>

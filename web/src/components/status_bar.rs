@@ -4,7 +4,7 @@
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::{UiContext, use_player, use_view_model};
+use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 
 /// Shows a floating status message while a module downloads or a link is replayed.
@@ -35,13 +35,4 @@ pub fn StatusBar(ui: &UiContext) -> Html {
             }
         </div>
     }
-}
-
-/// The live region from which screen readers get the decisive labels of the cluster view.
-#[component]
-pub fn Announcements(ui: &UiContext) -> Html {
-    let text = use_player(&ui.player, |player, _, _| {
-        player.read(|playback| playback.announcer.text().to_owned())
-    });
-    html! { <p class="hidden" role="status" data-part="decisions">{ &*text }</p> }
 }

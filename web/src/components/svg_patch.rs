@@ -35,6 +35,8 @@ struct MountedPart {
     part: Rc<SvgPart>,
     element: Element,
     pose: Pose,
+    /// Whether the part is a message that [`SvgPatcher::hide_messages`] has hidden.
+    is_hidden: bool,
 }
 
 impl SvgPatcher {
@@ -89,6 +91,22 @@ impl SvgPatcher {
         }
     }
 
+    /// Hides the messages from screen readers during playback, except for the `selected` one. A
+    /// reader whose cursor is on a message when it arrives would be thrown out of the drawing.
+    pub(super) fn hide_messages(&mut self, is_playing: bool, selected: Selection) {
+        for mounted in &mut self.mounted {
+            let Some(Control::Select(message @ Selection::Message(_))) = mounted.part.control
+            else {
+                continue;
+            };
+            let is_hidden = is_playing && message != selected;
+            if is_hidden != mounted.is_hidden {
+                mounted.is_hidden = is_hidden;
+                mounted.write_attribute("aria-hidden", if is_hidden { "true" } else { "" });
+            }
+        }
+    }
+
     pub(super) fn control(&self, element: &Element) -> Option<Control> {
         self.mounted
             .iter()
@@ -133,6 +151,7 @@ impl MountedPart {
             part,
             element,
             pose: Pose::Fixed,
+            is_hidden: false,
         };
         mounted.write_attributes(None);
         Some(mounted)
@@ -145,6 +164,8 @@ impl MountedPart {
 
         let before = std::mem::replace(&mut self.part, part);
         self.write_attributes(Some(&before));
+        // A lost message is decorative, and `write_attributes` has taken over its `aria-hidden`.
+        self.is_hidden &= self.part.control.is_some();
         if before.markup == self.part.markup {
             return self;
         }

@@ -12,6 +12,7 @@ use raftworks_labs::{LabParameters, t};
 use raftworks_scenario::{Run, RunAction, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::app::share_link;
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::i18n;
 use yew::prelude::*;
 
@@ -46,6 +47,9 @@ fn CrdtLab(ui: &UiContext) -> Html {
         return Html::default();
     };
 
+    let result = answer(comparison);
+    let lesson = app_texts(parameters.app).lesson;
+
     // The key makes the player start over after each change.
     let key = share_link::query(&parameters.to_query());
     html! {
@@ -55,9 +59,9 @@ fn CrdtLab(ui: &UiContext) -> Html {
             inputs={inputs(ui, parameters)}
             book_page="book/crdts.html"
         >
-            <div data-part="answer" aria-live="polite">
-                <h2 class="lab-result">{ answer(comparison) }</h2>
-                <p>{ app_texts(parameters.app).lesson }</p>
+            <div data-part="answer" data-announce={join_sentences(&[&result, lesson])}>
+                <h2 class="lab-result">{ &result }</h2>
+                <p>{ lesson }</p>
             </div>
             <CrdtPlayer {key} comparison={Rc::clone(comparison)} />
             <p class="lab-method">{ t!("crdt-the-difference") }</p>
@@ -197,7 +201,7 @@ fn CrdtEmbed(ui: &UiContext) -> Html {
                 <CaptionPane ui={ui.clone()} />
             } else {
                 <section class="narration" aria-labelledby={label_id(raftworks_view::t!("player-caption"))}>
-                    <div class="sentence" data-part="sentence" aria-live="polite">
+                    <div class="sentence" data-part="sentence" data-announce={[summary, details].join("\n")}>
                         { headline(summary) }
                         <p class="more">{ details }</p>
                     </div>

@@ -104,7 +104,7 @@ pub(super) fn CrdtPlayer(CrdtPlayerProps { comparison }: &CrdtPlayerProps) -> Ht
                 <span aria-hidden="true" translate="no">{ i18n::time(playhead.now.0) }</span>
             </div>
             <div class="crdt-notes">
-                <p data-part="moment">{ caption }</p>
+                <p data-part="moment" data-announce={caption.clone()}>{ caption }</p>
                 <p class="crdt-legend" aria-hidden="true">
                     <svg><rect class="crdt-partition" width="22" height="14" rx="4" /></svg>
                     { t!("crdt-legend-partition") }

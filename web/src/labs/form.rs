@@ -82,14 +82,13 @@ fn FormLab(props: &FormLabProps) -> Html {
         >
             // The picture comes first, so that a longer headline cannot move it from under the pointer.
             { picture }
-            <div data-part="answer" aria-live="polite" aria-busy={is_busy.to_string()}>
-                if let Some(error) = error {
-                    <p id={ERROR_ID} class="lab-result">{ error_message(form, error) }</p>
+            <div data-part="answer" aria-busy={is_busy.to_string()}>
+                if let Some(message) = error.map(|error| error_message(form, error)) {
+                    <p id={ERROR_ID} class="lab-result" data-announce={message.clone()}>{ message }</p>
                 } else if let Status::Measuring(percent) = status {
                     <p class="lab-result quiet">{ raftworks_labs::t!("form-measuring", percent) }</p>
                 } else if let Status::Answered(answer) = &status {
-                    <h2 class="lab-result">{ prose(&answer.headline) }</h2>
-                    { for answer.details.iter().map(|detail| html! { <p>{ prose(detail) }</p> }) }
+                    { summary(form, answer) }
                 }
             </div>
             if let Status::Answered(answer) = &status {
@@ -195,6 +194,21 @@ fn error_message(form: &Form, error: &InputError) -> String {
     raftworks_labs::t!("form-invalid", field, problem = error.message)
 }
 
+/// Renders the headline and the sentences that explain it.
+fn summary(form: &Form, answer: &Rc<Answer>) -> Html {
+    html! {
+        <>
+            <h2 class="lab-result" data-announce={answer.headline.clone()}>{ prose(&answer.headline) }</h2>
+            if form.leads_with_chart && answer.chart.is_some() {
+                <AnswerChart answer={Rc::clone(answer)} />
+            }
+            { for answer.details.iter().map(|detail| html! {
+                <p data-announce={detail.clone()}>{ prose(detail) }</p>
+            }) }
+        </>
+    }
+}
+
 /// Renders the chart, the tables and the assumptions.
 fn evidence(form: &Form, answer: &Rc<Answer>) -> Html {
     html! {
@@ -202,7 +216,7 @@ fn evidence(form: &Form, answer: &Rc<Answer>) -> Html {
             if form.is_simulated {
                 { library_note() }
             }
-            if answer.chart.is_some() {
+            if !form.leads_with_chart && answer.chart.is_some() {
                 <AnswerChart answer={Rc::clone(answer)} />
             }
             { for answer.tables.iter().map(table) }

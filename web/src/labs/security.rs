@@ -4,6 +4,7 @@ use raftworks_labs::security::view::{AttackCase, view};
 use raftworks_labs::security::{Attacker, THREATS, Threat, labels};
 use raftworks_labs::{LabParameters, t};
 use raftworks_sim::{PROTECTIONS, Protection};
+use raftworks_view::explain::narration::join_sentences;
 use yew::prelude::*;
 
 use super::menu::menu;
@@ -31,7 +32,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
             action={explore_button(ui, Some(shown.scenario.clone()))}
             book_page="book/threats.html"
         >
-            <div class="attack-result" data-part="answer" aria-live="polite">
+            <div class="attack-result" data-part="answer" data-announce={join_sentences(&[&shown.headline, shown.reason])}>
                 <h2 class="lab-result">{ &shown.headline }</h2>
                 <p>{ shown.reason }</p>
             </div>

@@ -2,11 +2,12 @@
 //! when the user rewinds a run and acts differently.
 
 use raftworks_view::app::branches::list::{BranchView, branches};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::UiChange;
 use raftworks_view::{app, t};
 use yew::prelude::*;
 
 use crate::components::{UiContext, button, use_player, with_tooltip};
-use crate::player::{Playback, Player};
 
 /// The deepest indentation that the style sheet has a class for.
 const MAX_DEPTH: usize = 4;
@@ -36,23 +37,28 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>
-                <ul>{ for list.iter().map(|branch| branch_row(player, branch)) }</ul>
+                <ul>{ for list.iter().map(|branch| branch_row(ui, branch)) }</ul>
                 <p class="quiet">{ t!("branch-hint") }</p>
             </div>
         </details>
     }
 }
 
-fn branch_row(player: &Player, branch: &BranchView) -> Html {
+fn branch_row(ui: &UiContext, branch: &BranchView) -> Html {
     let id = branch.id;
-    let act = |act: fn(&mut Playback, u32)| {
-        let player = player.clone();
-        Callback::from(move |()| player.update(|playback| act(playback, id)))
+    let switch = {
+        let ui = ui.clone();
+        Callback::from(move |()| {
+            ui.player.update(|playback| playback.switch_branch(id));
+            ui.run.emit(UiCommand::Ui(UiChange::ActionApplied));
+        })
     };
-    let switch = act(Playback::switch_branch);
-    let remove = act(|playback, id| {
-        playback.tree.remove(id);
-    });
+    let remove = {
+        let player = ui.player.clone();
+        Callback::from(move |()| {
+            player.update(|playback| playback.tree.remove(id));
+        })
+    };
 
     let play = if branch.current {
         t!("branch-current")

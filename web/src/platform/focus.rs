@@ -13,6 +13,13 @@ pub fn focus(element: &Element) {
     let _ = element.unchecked_ref::<HtmlElement>().focus();
 }
 
+/// Focuses `element` for want of a better place. [`has_focus_elsewhere`] ignores it, so that a
+/// component whose effects have yet to run can still take the focus.
+pub fn focus_provisionally(element: Element) {
+    focus(&element);
+    PROVISIONAL.set(Some(element));
+}
+
 fn active_element() -> Option<Element> {
     document()?.active_element()
 }
@@ -20,6 +27,8 @@ fn active_element() -> Option<Element> {
 thread_local! {
     /// Characters typed for an input field that has not been rendered yet.
     static TYPE_AHEAD: RefCell<Option<String>> = const { RefCell::new(None) };
+    /// The last element that was given to [`focus_provisionally`].
+    static PROVISIONAL: RefCell<Option<Element>> = const { RefCell::new(None) };
 }
 
 /// Starts buffering typed characters for an input field that is about to appear.
@@ -137,7 +146,20 @@ pub fn has_focus_elsewhere(element: &Element) -> bool {
         return true;
     }
 
+    let active = active_element();
+    if PROVISIONAL.with_borrow(|provisional| *provisional == active) {
+        return false;
+    }
+
     // The body is the active element when nothing has the focus.
-    active_element()
-        .is_some_and(|active| active.tag_name() != "BODY" && !element.contains(Some(&active)))
+    active.is_some_and(|active| active.tag_name() != "BODY" && !element.contains(Some(&active)))
+}
+
+/// Returns whether `element` is in the page, and is not hidden by `display` or `visibility`.
+pub fn is_visible(element: &Element) -> bool {
+    let visibility = window()
+        .and_then(|window| window.get_computed_style(element).ok().flatten())
+        .and_then(|style| style.get_property_value("visibility").ok());
+    let area = element.get_bounding_client_rect();
+    visibility.as_deref() == Some("visible") && area.width() + area.height() > 0.0
 }

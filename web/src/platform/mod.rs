@@ -25,8 +25,9 @@ pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
 pub use files::{read_file, save_text};
 pub use focus::{
-    blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
-    is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,
+    blur_focused_button, close_menus, cycle_focus, focus, focus_provisionally, has_focus_elsewhere,
+    has_visible_focus, is_typing_ahead, is_visible, push_type_ahead, start_type_ahead,
+    take_type_ahead, value_unless_focused,
 };
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
@@ -35,14 +36,13 @@ use js_sys::Reflect;
 pub use keyboard::{has_control, is_composing, latin_key};
 pub use labels::label_id;
 pub use media_queries::{has_coarse_pointer, prefers_reduced_motion};
-pub use observers::{SizeWatcher, VisibilityWatcher};
+pub use observers::{SizeWatcher, VisibilityWatcher, on_render};
 pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, finished_key, load, load_for_session, remove,
     store, store_for_session, try_store,
 };
 pub use url::{
-    fragment, import_url, is_reload, navigate, open_tab, playground_url, query, set_fragment,
-    site_url,
+    fragment, import_url, navigate, open_tab, playground_url, query, set_fragment, site_url,
 };
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
@@ -72,6 +72,25 @@ pub fn document() -> Option<Document> {
 /// Returns the document's first match of a CSS selector. An invalid selector matches nothing.
 pub fn query_selector(selector: &str) -> Option<Element> {
     document()?.query_selector(selector).ok()?
+}
+
+/// Returns the matches of a CSS selector inside `root`, in document order.
+pub fn query_all(root: &Element, selector: &str) -> Vec<Element> {
+    let Ok(matches) = root.query_selector_all(selector) else {
+        return Vec::new();
+    };
+    (0..matches.length())
+        .filter_map(|index| Some(matches.item(index)?.unchecked_into()))
+        .collect()
+}
+
+/// Calls `handle` for each event with this name, before any other listener can stop it. This lasts
+/// as long as the page.
+pub fn capture_events(name: &'static str, handle: impl FnMut(&web_sys::Event) + 'static) {
+    if let Some(window) = window() {
+        let options = gloo_events::EventListenerOptions::run_in_capture_phase();
+        Listener::new_with_options(&window, name, options, handle).forget();
+    }
 }
 
 /// Dispatches a custom event with this name on the window.

@@ -1,10 +1,12 @@
-//! Calls a callback when a DOM element enters or leaves the viewport, or changes size.
+//! Calls a callback when a DOM element enters or leaves the viewport, or changes its size or its
+//! contents.
 
 use js_sys::Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
-    Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver, ResizeObserverEntry,
+    Element, IntersectionObserver, IntersectionObserverEntry, MutationObserver,
+    MutationObserverInit, ResizeObserver, ResizeObserverEntry,
 };
 
 /// Guard for an `IntersectionObserver` that reports whether an element is in the viewport.
@@ -69,5 +71,20 @@ impl SizeWatcher {
 impl Drop for SizeWatcher {
     fn drop(&mut self) {
         self.observer.disconnect();
+    }
+}
+
+/// Calls `rendered` whenever elements inside `root` have been added or removed, or one of their
+/// `attributes` has changed. This lasts as long as the page.
+pub fn on_render(root: &Element, attributes: &[&str], rendered: Box<dyn FnMut()>) {
+    let names: Array = attributes.iter().copied().map(JsValue::from).collect();
+    let options = MutationObserverInit::new();
+    options.set_subtree(true);
+    options.set_child_list(true);
+    options.set_attribute_filter(&names);
+
+    let callback = Closure::wrap(rendered).into_js_value();
+    if let Ok(observer) = MutationObserver::new(callback.unchecked_ref()) {
+        let _ = observer.observe_with_options(root, &options);
     }
 }

@@ -37,7 +37,7 @@ pub fn load(key: &str) -> Option<String> {
     storage()?.get_item(key).ok().flatten()
 }
 
-/// Session storage key for Explore's run, if another tab was open when the page was unloaded.
+/// Session storage key for Explore's run. `static/guard.js` removes it to start over.
 pub const EXPLORE_KEY: &str = "raftworks-explore";
 /// Session storage key for the branches of Explore's run.
 pub const BRANCHES_KEY: &str = "raftworks-branches";

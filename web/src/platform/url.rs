@@ -22,15 +22,6 @@ pub fn query() -> String {
     search.trim_start_matches('?').to_owned()
 }
 
-/// Returns whether this page was opened by a reload.
-pub fn is_reload() -> bool {
-    let Some(performance) = window().and_then(|window| window.performance()) else {
-        return false;
-    };
-    let navigation = performance.get_entries_by_type("navigation").get(0);
-    js_sys::Reflect::get(&navigation, &"type".into()).is_ok_and(|kind| kind == "reload")
-}
-
 /// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
 /// current one.
 pub fn set_fragment(fragment: &str, push: bool) {

@@ -100,7 +100,7 @@ impl Player {
         let playback = tabs.current_mut();
         let moment = playback.run().moment();
         playback.advance(elapsed_ms, is_self_paced, &is_over_budget);
-        playback.announce(elapsed_ms, tab);
+        playback.announce_labels(elapsed_ms, tab);
 
         if !playback.playhead().playing {
             self.mark_changed(Change::Command);

@@ -17,6 +17,7 @@ mod open_run;
 mod playback;
 mod recording;
 mod replay;
+mod session;
 mod subscribers;
 mod tabs;
 
@@ -29,6 +30,7 @@ pub use module_downloads::{Downloads, PendingDownload};
 pub use playback::{Answer, Origin, Playback, Position, StepPosition};
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, Time};
+use raftworks_view::app::state::RunKind;
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
@@ -117,6 +119,17 @@ impl Player {
         self.with(|run, _| run.scenario().is_challenge())
     }
 
+    /// Returns the kind of the current run.
+    pub fn run_kind(&self) -> RunKind {
+        if self.shows_recording() {
+            RunKind::Recording
+        } else if self.is_challenge() {
+            RunKind::Challenge
+        } else {
+            RunKind::Ordinary
+        }
+    }
+
     /// Returns a number that changes whenever the event history is replaced or rewritten.
     ///
     /// Caches of data derived from events use it for invalidation.
@@ -177,6 +190,11 @@ impl Player {
             Some(live) => live.act(actions),
             None => self.update(|playback| playback.act(actions)),
         }
+    }
+
+    /// Removes and returns the texts that playback has for screen readers. Views are not notified.
+    pub fn take_announcements(&self) -> Vec<String> {
+        std::mem::take(&mut self.0.tabs.borrow_mut().current_mut().announcements)
     }
 
     /// Returns the current notice, such as the reason why a link was rejected.

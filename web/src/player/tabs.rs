@@ -96,7 +96,7 @@ impl Player {
     }
 
     /// Calls `f` with Explore's own playback, even if it is not shown. Views are not notified.
-    pub fn in_explore<R>(&self, f: impl FnOnce(&mut Playback) -> R) -> R {
+    pub(super) fn in_explore<R>(&self, f: impl FnOnce(&mut Playback) -> R) -> R {
         f(&mut self.0.tabs.borrow_mut().own[index_of(Tab::Explore)])
     }
 
@@ -205,8 +205,22 @@ mod tests {
     fn a_restored_run_keeps_its_time_between_events() {
         let (player, reloaded) = (player(), Player::new());
         let fragment = link(&player);
-        reloaded.update(|playback| playback.restore_run(&fragment));
+        reloaded.update(|playback| playback.load_unplayed(&fragment));
+        assert_eq!(reloaded.with(|run, _| run.frontier()), 0);
+
+        reloaded.resume_session();
         assert!(player.with(|run, at| run.world().now().0 < at.time_us));
         assert_eq!(reloaded.playhead().time_us, player.playhead().time_us);
+    }
+
+    #[test]
+    fn undo_leads_back_to_a_restored_run_that_was_never_shown() {
+        let (player, reloaded) = (player(), Player::new());
+        player.act(parse_action("crash 1").unwrap());
+        reloaded.update(|playback| playback.load_unplayed(&link(&player)));
+
+        reloaded.open_text("servers 7").unwrap();
+        reloaded.update(Playback::undo);
+        assert_eq!(link(&reloaded), link(&player));
     }
 }

@@ -1,6 +1,7 @@
 //! The name and caption of a recording, and the row below its cluster view.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
@@ -32,6 +33,7 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
         return Html::default();
     };
     let class = classes!("sentence", caption.is_failure.then_some("broken"));
+    let spoken = join_sentences(&[&caption.headline, &caption.details]);
     html! {
         <section
             ref={section}
@@ -42,7 +44,7 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
         >
             { title_bar(ui, name) }
             <div class="narration-text" tabindex="0">
-                <div {class} data-part="sentence" aria-live="polite">
+                <div {class} data-part="sentence" data-announce={spoken}>
                     { headline(&caption.headline) }
                     <p class="more">{ with_identifiers(&caption.details) }</p>
                 </div>

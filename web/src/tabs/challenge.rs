@@ -3,6 +3,7 @@
 
 use raftworks_sim::Time;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::scenarios::challenges::{self, ChallengeView, GoalView, Outcome};
 use raftworks_view::scenarios::chapter_file;
 use raftworks_view::t;
@@ -11,7 +12,7 @@ use yew::prelude::*;
 use crate::components::caption::{notices, with_cells, with_identifiers};
 use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, text_button, use_focus_rescue, use_player};
+use crate::components::{UiContext, text_button, use_player};
 use crate::platform::{self, label_id};
 use crate::player::Playback;
 
@@ -54,9 +55,6 @@ fn Challenge(ui: &UiContext) -> Html {
         platform::scroll_into_view("[data-part=setback]");
     });
 
-    // A solved challenge in an embed has no button left, so the text takes the focus.
-    use_focus_rescue(".challenge-bar, .narration", &[".narration-text"]);
-
     let Some(view) = view else {
         return Html::default();
     };
@@ -86,11 +84,11 @@ fn description(ui: &UiContext, view: &ChallengeView, key: Option<&str>, shows_hi
     let is_over = matches!(view.outcome, Outcome::Solved | Outcome::Watched);
     let chapter = key.and_then(challenges::chapter_of).filter(|_| is_over);
     html! {
-        <div class="sentence" data-part="sentence" aria-live="polite">
-            <h1 class="headline">{ &view.headline }</h1>
+        <div class="sentence" data-part="sentence">
+            <h1 class="headline" data-announce={view.headline.clone()}>{ &view.headline }</h1>
             <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
             { setback(ui, view) }
-            <p class="more quiet" data-part="status">
+            <p class="more quiet" data-part="status" data-announce={view.status.clone()}>
                 { with_cells(&view.status) }{ " " }
                 { chapter.and_then(|number| chapter_link(ui, number)) }
                 if view.outcome == Outcome::Solved {
@@ -98,7 +96,9 @@ fn description(ui: &UiContext, view: &ChallengeView, key: Option<&str>, shows_hi
                 }
             </p>
             if shows_hint && !is_over && view.outcome != Outcome::Watching {
-                <p class="more" data-part="hint">{ with_identifiers(&view.hint) }{ " " }{ solution_link(ui) }</p>
+                <p class="more" data-part="hint" data-announce={view.hint.clone()}>
+                    { with_identifiers(&view.hint) }{ " " }{ solution_link(ui) }
+                </p>
             }
         </div>
     }
@@ -121,8 +121,13 @@ fn title_bar(ui: &UiContext, key: Option<&str>) -> Html {
 }
 
 fn goal((position, GoalView { text, is_met }): (usize, &GoalView)) -> Html {
+    let state = if *is_met {
+        t!("challenge-goal-met")
+    } else {
+        ""
+    };
     html! {
-        <li class={classes!(is_met.then_some("is-met"))}>
+        <li class={classes!(is_met.then_some("is-met"))} data-announce={join_sentences(&[state, text])}>
             <span class="number">
                 if *is_met {
                     { icon(Icon::Check) }<span class="hidden">{ t!("challenge-goal-met") }</span>
@@ -142,16 +147,20 @@ fn chapter_link(ui: &UiContext, chapter: usize) -> Option<Html> {
 
 /// Renders the reason why the attempt has failed. After a loss, the main button leads back.
 fn setback(ui: &UiContext, view: &ChallengeView) -> Option<Html> {
-    let text = with_cells(view.setback.as_ref()?);
+    let text = view.setback.as_ref()?;
+    let verdict = match view.outcome {
+        Outcome::Missed(_) => t!("challenge-missed"),
+        Outcome::Lost(_) => t!("challenge-lost"),
+        _ => "",
+    };
     Some(html! {
-        <p class="more setback" data-part="setback">
+        <p class="more setback" data-part="setback" data-announce={join_sentences(&[verdict, text])}>
+            if !verdict.is_empty() {
+                <b>{ verdict }</b>{ " " }
+            }
+            { with_cells(text) }
             if let Outcome::Missed(moment) = view.outcome {
-                <b>{ t!("challenge-missed") }</b>{ " " }{ text }{ " " }
-                { text_button("plain", "go-back", t!("challenge-go-back"), go_back(ui, moment)) }
-            } else if let Outcome::Lost(_) = view.outcome {
-                <b>{ t!("challenge-lost") }</b>{ " " }{ text }
-            } else {
-                { text }
+                { " " }{ text_button("plain", "go-back", t!("challenge-go-back"), go_back(ui, moment)) }
             }
         </p>
     })

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use raftworks_scenario::Run;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::Counterexample;
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::explain::rule_story::counterexample_with_story;
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
@@ -182,8 +183,8 @@ pub(crate) fn use_failure(ui: &UiContext, analyzer: Option<Analyzer>) -> Failure
 fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
     let player = player.clone();
     // An action after the failure may fork a branch, which does not make the failure new.
-    let loads = player.read(|playback| playback.loads);
-    let failure = failed_at.map(|event| (loads, event));
+    let run_id = player.read(Playback::run_id);
+    let failure = failed_at.map(|event| (run_id, event));
     let last_tab = use_mut_ref(|| player.tab());
     use_effect_with((player.tab(), failure), move |(tab, failure)| {
         let previous_tab = last_tab.replace(*tab);
@@ -201,13 +202,16 @@ fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
 
 /// Renders a counterexample: its headline and its steps.
 pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexample) -> Html {
+    let spoken = join_sentences(&[&counterexample.headline, &counterexample.details]);
     html! {
         <div class="sentence broken" data-part="broken">
-            <div aria-live="assertive">
+            <div data-announce={spoken}>
                 <h1 class="headline">{ with_identifiers(&counterexample.headline) }</h1>
                 <p class="more">{ with_identifiers(&counterexample.details) }</p>
                 { for counterexample.further_assumptions().map(|assumption| html! {
-                    <p class="assumption" data-part="assumption">{ with_identifiers(&assumption) }</p>
+                    <p class="assumption" data-part="assumption" data-announce={assumption.clone()}>
+                        { with_identifiers(&assumption) }
+                    </p>
                 }) }
             </div>
             { step_list(player, counterexample) }

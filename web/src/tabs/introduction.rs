@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raftworks_sim::{Action, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::figure::crash_or_restart;
-use raftworks_view::explain::narration::status_text;
+use raftworks_view::explain::narration::{spoken_status, status_text};
 use raftworks_view::scenarios::chapter;
 use raftworks_view::scenarios::introduction::{self, PICTURE_SIZES, READY, Stage};
 use raftworks_view::selection::Selection;
@@ -16,7 +16,7 @@ use super::learn::{open_introduction, saved_chapter};
 use crate::components::caption::{emphasized, notices};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::figure_controls::{experiment, perform_experiment, play_button};
-use crate::components::{UiContext, text_button, use_focus_rescue, use_player, use_view_model};
+use crate::components::{UiContext, text_button, use_player, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
@@ -73,7 +73,6 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
             player.pause();
         }
     });
-    use_focus_rescue(".first-steps", &[".first-steps .pill"]);
 
     let options = Rc::new(DisplayOptions {
         writes_before_crash: view.writes_before_crash,
@@ -85,11 +84,13 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
     // suggested experiment is included so that `buttons` renders again when that changes.
     let unscripted = use_player(player, |_, run, _| {
         let is_unscripted = introduction::view(run).stage == Stage::Unscripted;
-        is_unscripted.then(|| (status_text(run), experiment(run).0))
+        is_unscripted.then(|| (status_text(run), spoken_status(run), experiment(run).0))
     });
-    let (headline, details) = match &*unscripted {
-        Some(((headline, details), _)) => (&[headline.as_str()][..], details),
-        None => (&view.headline[..], &view.details),
+    let (headline, details, spoken) = match &*unscripted {
+        Some(((headline, details), spoken, _)) => {
+            (&[headline.as_str()][..], details, spoken.clone())
+        }
+        None => (&view.headline[..], &view.details, view.spoken()),
     };
 
     let select = use_callback(player.clone(), |selection, player| {
@@ -101,7 +102,7 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
     html! {
         <>
             <section class="narration introduction" data-part="introduction">
-                <div class="sentence" data-part="sentence" aria-live="polite">
+                <div class="sentence" data-part="sentence" data-announce={spoken}>
                     <h1 class="headline">{ for headline.iter().map(|line| html! {
                         <span>{ *line }{ " " }</span>
                     }) }</h1>

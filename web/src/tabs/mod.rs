@@ -15,10 +15,12 @@ use raftworks_view::app::state::Tab;
 use crate::player::{Playback, Player};
 
 /// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build
-/// waits for its tests, and Explore and "Break it" start their cluster.
+/// waits for its tests, and Explore and "Break it" start their cluster, unless Explore has a run
+/// from an earlier page.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
+    player.resume_session();
 
     let is_first_visit = player.update(Playback::mark_visited);
     if !is_first_visit {

@@ -29,6 +29,8 @@ export class Frame {
   #clock;
   /** The elements that the app watches with a `ResizeObserver`, each with its last known size. */
   #sizes;
+  /** The texts that the announcer has spoken since the last call of `takeSpeech`. */
+  #speech = [];
   /** The app's first panic or uncaught exception. */
   #failure;
 
@@ -76,6 +78,24 @@ export class Frame {
     return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
   }
 
+  /** Presses the browser's Back button if `entries` is -1, or Forward if it is 1. */
+  go(entries) {
+    this.#window.history.go(entries);
+    return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
+  }
+
+  /** Loads the app anew, as a link from another page of the site does. */
+  visit(fragment) {
+    // A different query keeps the browser from only changing the fragment.
+    const { location } = this.#window;
+    location.replace(`${location.pathname}${location.search || "?"}x${fragment}`);
+    return this.#start();
+  }
+
+  takeSpeech() {
+    return this.#speech.splice(0);
+  }
+
   close() {
     this.#iframe.remove();
   }
@@ -105,9 +125,11 @@ export class Frame {
   }
 
   clickOn(selector) {
-    const [element] = input.visible(this.#window.document, selector);
-    if (!element) throw new Error(`nothing visible matches ${selector}`);
-    return input.click(element);
+    return input.click(this.#first(selector));
+  }
+
+  focusOn(selector) {
+    this.#first(selector).focus();
   }
 
   fill(name, text) {
@@ -130,6 +152,12 @@ export class Frame {
     return this.#iframe.contentWindow;
   }
 
+  #first(selector) {
+    const [element] = input.visible(this.#window.document, selector);
+    if (!element) throw new Error(`nothing visible matches ${selector}`);
+    return element;
+  }
+
   #named(selector, name) {
     const control = input.findNamed(this.#window.document, selector, name);
     if (!control) throw new Error(`no visible control is named "${name}"`);
@@ -146,6 +174,7 @@ export class Frame {
     // The app pauses while it is out of view, which depends on the size of the runner's window.
     window.IntersectionObserver.prototype.observe = () => {};
     this.#trackSizes();
+    this.#trackSpeech();
     this.#addStyles();
 
     const fail = (message) => void (this.#failure ??= String(message));
@@ -161,6 +190,16 @@ export class Frame {
     const options = Object.assign(new window.Object(), { module_or_path: this.#module });
     await bindings.default(options);
     bindings.start_app();
+  }
+
+  #trackSpeech() {
+    const { document, MutationObserver } = this.#window;
+    const record = ({ target, addedNodes }) => {
+      if (target.matches("[data-part=announcer]") && addedNodes.length > 0)
+        this.#speech.push(addedNodes[0].data);
+    };
+    const observer = new MutationObserver((changes) => changes.forEach(record));
+    observer.observe(document.body, { childList: true, subtree: true });
   }
 
   #trackSizes() {

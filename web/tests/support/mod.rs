@@ -20,6 +20,8 @@ use wasm_bindgen::prelude::*;
 pub(crate) const FRAME_MS: u32 = 50;
 /// Screen time after which waiting for a condition fails.
 const MAX_WAIT_MS: u32 = 60_000;
+/// The most screen time between a change and its announcement.
+const ANNOUNCER_DELAY_MS: u32 = 800;
 
 const CLUSTER_CSS: &str = include_str!("../../../crates/view/src/cluster/cluster.css");
 const STYLE_CSS: &str = include!("../../../static/style/parts.in");
@@ -104,6 +106,21 @@ impl Page {
         self.perform("navigate", json!([fragment])).await;
     }
 
+    /// Presses the browser's Back button.
+    pub(crate) async fn back(&self) {
+        self.perform("go", json!([-1])).await;
+    }
+
+    /// Presses the browser's Forward button.
+    pub(crate) async fn forward(&self) {
+        self.perform("go", json!([1])).await;
+    }
+
+    /// Leaves the page and opens a new one in the same browser tab, as the site's own links do.
+    pub(crate) async fn visit(&self, fragment: &str) {
+        self.perform("visit", json!([fragment])).await;
+    }
+
     async fn start(device: Device, mode: &str, address: &str, styles: &[&str]) -> Page {
         let settings = json!({
             "width": device.width,
@@ -135,6 +152,12 @@ impl Page {
 
     pub(crate) async fn click_server(&self, id: u64) {
         self.click_on(&format!("[data-key=server-{id}]")).await;
+    }
+
+    /// Moves the focus to the first visible match of a CSS selector, and presses Enter.
+    pub(crate) async fn enter_on(&self, selector: &str) {
+        self.perform("focusOn", json!([selector])).await;
+        self.press("Enter").await;
     }
 
     /// Presses a key, such as `c`, `ArrowLeft`, `Shift+U` or `Control+z`.
@@ -230,6 +253,18 @@ impl Page {
     /// Returns the visible lines of Explore's history, oldest first.
     pub(crate) fn history(&self) -> Vec<String> {
         self.texts("[data-part=line]")
+    }
+
+    /// Lets the announcer finish, and returns what it has spoken since the last call.
+    pub(crate) async fn listen(&self) -> String {
+        self.advance(ANNOUNCER_DELAY_MS).await;
+        self.read::<Vec<String>>("takeSpeech", json!([])).join(" ")
+    }
+
+    /// Returns whether the focused element matches a CSS selector.
+    pub(crate) fn has_focus_on(&self, selector: &str) -> bool {
+        let script = format!("document.activeElement.matches({})", json!(selector));
+        self.read("evaluate", json!([script]))
     }
 
     pub(crate) fn count(&self, selector: &str) -> usize {

@@ -56,6 +56,7 @@ pub fn form() -> Form {
         fields,
         presets: vec![etcd_preset()],
         is_simulated: true,
+        leads_with_chart: false,
         normalize: std::convert::identity,
         ask,
     }

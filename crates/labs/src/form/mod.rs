@@ -30,6 +30,8 @@ pub struct Form {
     pub presets: Vec<Preset>,
     /// Whether the answer comes from running our Raft, and so may not hold for another.
     pub is_simulated: bool,
+    /// Whether the chart directly follows the headline. Otherwise the sentences come first.
+    pub leads_with_chart: bool,
     /// Removes what no longer applies from the inputs, before they are stored.
     pub normalize: fn(Inputs) -> Inputs,
     /// Validates the inputs.

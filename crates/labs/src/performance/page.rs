@@ -81,6 +81,7 @@ pub fn form() -> Form {
         fields,
         presets: Vec::new(),
         is_simulated: true,
+        leads_with_chart: true,
         normalize: std::convert::identity,
         ask,
     }

@@ -50,6 +50,7 @@ pub fn form() -> Form {
         ],
         presets: presets(),
         is_simulated: false,
+        leads_with_chart: false,
         normalize: forget_former_voters,
         ask,
     }

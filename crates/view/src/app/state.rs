@@ -144,6 +144,18 @@ pub enum MainView {
     Sequence,
 }
 
+/// The kind of a run, which decides the controls around it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum RunKind {
+    /// A cluster or a scenario.
+    #[default]
+    Ordinary,
+    /// A challenge, which has only the cluster view and its own moves.
+    Challenge,
+    /// A recording, which has no controls that change the run.
+    Recording,
+}
+
 /// A modal dialog.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialog {
@@ -213,8 +225,8 @@ pub struct AppState {
     pub is_presenting: bool,
     /// The layout, if the player is embedded in another page.
     pub embedding: Option<Embedding>,
-    /// Whether the player shows a recording, which has no controls that change the run.
-    pub is_recording: bool,
+    /// The kind of run that the player shows.
+    pub run_kind: RunKind,
 }
 
 /// An update to the [`AppState`].
@@ -229,7 +241,7 @@ pub enum UiChange {
     /// Selects an element. While a partition is being defined, moves a server to the other side
     /// instead.
     Select(Selection),
-    /// Records that an action was applied to the selection.
+    /// Records that the user has changed the run, which closes the menu that offered the change.
     ActionApplied,
     /// Selects an element and shows all of its controls.
     ShowControls(Selection),
@@ -249,8 +261,8 @@ pub enum UiChange {
     ClosePanel,
     /// Shows the causes of the event with this number, or dismisses them.
     AskWhy(Option<u64>),
-    /// Follows the player to a recording, or back to the user's own run.
-    ShowRecording(bool),
+    /// Follows the player to another run, by whatever route it was opened.
+    ShowRun(RunKind),
     /// Toggles presentation mode.
     TogglePresentation,
     /// Dismisses the topmost dialog, panel, selection or mode, as the Escape key does.
@@ -261,6 +273,11 @@ impl AppState {
     /// Returns whether the player is embedded in another page.
     pub fn is_embed(&self) -> bool {
         self.embedding.is_some()
+    }
+
+    /// Returns whether the player shows a recording.
+    pub fn is_recording(&self) -> bool {
+        self.run_kind == RunKind::Recording
     }
 
     /// Returns whether the player is a [figure](crate::app::figure).
@@ -276,6 +293,12 @@ impl AppState {
         let is_watched =
             |embedding: &Embedding| embedding.autoplay || embedding.controls == EmbedControls::None;
         !self.is_presenting && !self.embedding.as_ref().is_some_and(is_watched)
+    }
+
+    /// Returns whether the open panel is on screen. Presentation mode hides it, and a challenge has
+    /// no panels.
+    pub fn shows_panel(&self) -> bool {
+        self.panel.is_some() && !self.is_presenting && self.run_kind != RunKind::Challenge
     }
 
     /// Returns whether the selection's context menu should be shown.
@@ -313,10 +336,14 @@ impl AppState {
     pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut next = self.clone();
 
-        // In Build, a pending query may hold the user's code, which must outlast any key press
-        // while the tab is still being downloaded.
-        let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
-        if self.tab != Tab::Build || replaces_link {
+        // A lab's pending query is dropped as soon as the user does something else. In Build, it
+        // may hold their code, which must outlast any key press while the tab is being downloaded.
+        let keeps_query = match change {
+            UiChange::SwitchTab(_) | UiChange::SetLabState(_) => false,
+            UiChange::ShowRun(_) => true,
+            _ => self.tab == Tab::Build,
+        };
+        if !keeps_query {
             next.pending_lab_query = None;
         }
 
@@ -326,12 +353,13 @@ impl AppState {
                 next.panel = Some(panel);
                 next.dialog = None;
             }
-            UiChange::SetMainView(main_view) => next.main_view = main_view,
+            UiChange::SetMainView(main_view) => {
+                next.close_more_menu();
+                next.main_view = main_view;
+            }
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => {
-                if next.panel == Some(Panel::More) {
-                    next.panel = None;
-                }
+                next.close_more_menu();
                 next.is_menu_dismissed = true;
                 next.explained_event = None;
             }
@@ -340,7 +368,10 @@ impl AppState {
                 next.panel = Some(Panel::Controls);
                 next.explained_event = None;
             }
-            UiChange::OpenDialog(dialog) => next.dialog = Some(dialog),
+            UiChange::OpenDialog(dialog) => {
+                next.close_more_menu();
+                next.dialog = Some(dialog);
+            }
             UiChange::CloseDialog => next.dialog = None,
             UiChange::StartPartition => {
                 next.partition_side = Some(Vec::new());
@@ -351,7 +382,7 @@ impl AppState {
             UiChange::EndPartition => next.partition_side = None,
             UiChange::SetLabState(ref state) => {
                 next.tab = state.tab;
-                next.is_recording = false;
+                next.run_kind = RunKind::Ordinary;
                 next.set_lab_state(state.clone());
             }
             UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
@@ -360,7 +391,7 @@ impl AppState {
                 next.panel = None;
             }
             UiChange::AskWhy(event) => next.explained_event = event,
-            UiChange::ShowRecording(is_shown) => next.show_recording(is_shown),
+            UiChange::ShowRun(kind) => next.show_run(kind),
             UiChange::TogglePresentation => next.is_presenting = !next.is_presenting,
             UiChange::Back => next.go_back(),
         }
@@ -368,42 +399,73 @@ impl AppState {
     }
 
     fn switch_tab(&mut self, tab: Tab) {
-        let stays_in_explore = self.tab == Tab::Explore && tab == Tab::Explore;
-        if !stays_in_explore {
-            self.selection = Selection::Nothing;
-            self.panel = None;
-        }
-
         if tab != self.tab {
             self.previous_tab = self.tab;
-            self.main_view = MainView::Cluster;
-            self.partition_side = None;
+        }
+
+        let stays_in_explore = self.tab == Tab::Explore && tab == Tab::Explore;
+        if stays_in_explore {
+            self.close_more_menu();
+        } else {
+            self.reset_view();
         }
 
         self.tab = tab;
         self.dialog = None;
-        self.explained_event = None;
         if tab != Tab::Explore {
-            self.is_recording = false;
+            self.run_kind = RunKind::Ordinary;
         }
 
         // A lab keeps its inputs, so that the user can return to it from Explore.
         self.lab_states.retain(|state| state.tab.is_lab());
     }
 
-    /// Resets everything that refers to the previous run.
-    fn show_recording(&mut self, is_shown: bool) {
-        self.is_recording = is_shown;
+    /// Decides what the view keeps when the run is replaced by one of `kind`.
+    ///
+    /// A run looks as it does when a link opens it. The exception is a user who edits and restarts
+    /// scenarios in Explore, and keeps the main view and the side panel that they have chosen.
+    fn show_run(&mut self, kind: RunKind) {
+        let before = self.clone();
+        self.reset_view();
+        self.run_kind = kind;
+
+        let stays_in_sandbox = self.tab == Tab::Explore
+            && before.run_kind == RunKind::Ordinary
+            && kind == RunKind::Ordinary;
+        if stays_in_sandbox {
+            self.main_view = before.main_view;
+            match before.panel {
+                // The settings apply to any run, unlike the controls of a server or a message.
+                Some(Panel::Controls) if before.selection == Selection::Cluster => {
+                    self.panel = before.panel;
+                    self.selection = before.selection;
+                }
+                // On a narrow screen, More and History would cover the run that has just opened.
+                Some(Panel::Controls | Panel::More | Panel::History) => {}
+                panel => self.panel = panel,
+            }
+        }
+
+        if kind == RunKind::Recording {
+            self.panel = Some(Panel::Properties);
+            self.dialog = None;
+            self.is_presenting = false;
+        }
+    }
+
+    /// Returns to the plain cluster view, with nothing open or selected.
+    fn reset_view(&mut self) {
         self.panel = None;
         self.main_view = MainView::Cluster;
         self.selection = Selection::Nothing;
         self.partition_side = None;
         self.explained_event = None;
+    }
 
-        if is_shown {
-            self.panel = Some(Panel::Properties);
-            self.dialog = None;
-            self.is_presenting = false;
+    /// Closes [`Panel::More`], because the user has chosen one of its items.
+    fn close_more_menu(&mut self) {
+        if self.panel == Some(Panel::More) {
+            self.panel = None;
         }
     }
 
@@ -425,7 +487,7 @@ impl AppState {
     /// Dismisses only the topmost layer of the user interface.
     fn go_back(&mut self) {
         // A recording always shows one of its panels.
-        let has_panel = self.panel.is_some() && !self.is_recording;
+        let has_panel = self.panel.is_some() && !self.is_recording();
         if self.dialog.is_some() {
             self.dialog = None;
         } else if self.partition_side.is_some() {
@@ -500,6 +562,37 @@ mod tests {
         assert_eq!(waiting.pending_lab_query.as_deref(), Some("stage=3"));
         let left = waiting.with_change(&UiChange::SwitchTab(Tab::Learn));
         assert_eq!(left.pending_lab_query, None);
+    }
+
+    #[test]
+    fn a_link_to_a_lab_outlasts_the_change_of_run() {
+        let state = after([
+            UiChange::SwitchTab(Tab::Lab("failover")),
+            UiChange::SetPendingLabQuery(Some("servers=5".into())),
+            UiChange::ShowRun(RunKind::Ordinary),
+        ]);
+        assert_eq!(state.pending_lab_query.as_deref(), Some("servers=5"));
+    }
+
+    #[test]
+    fn only_explore_keeps_its_view_and_side_panel_for_the_next_run() {
+        let replace = |tab, kind| {
+            let state = after([
+                UiChange::SwitchTab(tab),
+                UiChange::SetMainView(MainView::Sequence),
+                UiChange::ShowPanel(Panel::Events),
+                UiChange::Select(Selection::Server(ServerId(2))),
+                UiChange::ShowRun(kind),
+            ]);
+            assert_eq!(state.selection, Selection::Nothing);
+            (state.main_view, state.panel)
+        };
+
+        let kept = (MainView::Sequence, Some(Panel::Events));
+        let plain = (MainView::Cluster, None);
+        assert_eq!(replace(Tab::Explore, RunKind::Ordinary), kept);
+        assert_eq!(replace(Tab::Explore, RunKind::Challenge), plain);
+        assert_eq!(replace(Tab::Learn, RunKind::Ordinary), plain);
     }
 
     #[test]

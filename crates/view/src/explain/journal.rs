@@ -4,7 +4,7 @@
 //! the labels of the cluster view, it is in the present tense.
 
 use raftworks_scenario::significant::JournalLine;
-use raftworks_scenario::{JoinStage, RequestStage, Run, SignificantEvent};
+use raftworks_scenario::{JoinStage, RequestStage, Run, RunAction, SignificantEvent};
 use raftworks_sim::{
     Action, ClientId, ClusterSettings, CommandResult, Invocation, ServerId, StepDownReason, Time,
 };
@@ -41,6 +41,37 @@ pub fn lines(run: &Run, end: usize, setup_requests: u64) -> impl Iterator<Item =
 pub fn newest_line(run: &Run) -> Option<String> {
     let newest = lines(run, run.journal().lines_before(run.moment()), 0).next()?;
     Some(t!("journal-newest", line = newest.text))
+}
+
+/// Returns the [`newest_line`] for a screen reader. It is empty if [`user_requests_since`] reports
+/// that line.
+pub fn spoken_newest_line(run: &Run) -> String {
+    let passed = run.journal().lines_before(run.moment());
+    if passed > 0 && is_about_user_request(run, passed - 1) {
+        return String::new();
+    }
+    newest_line(run).unwrap_or_default()
+}
+
+/// Returns the lines about the user's requests from event `moment` up to the playhead, oldest
+/// first.
+pub fn user_requests_since(run: &Run, moment: u64) -> impl Iterator<Item = String> {
+    let journal = run.journal();
+    (journal.lines_before(moment)..journal.lines_before(run.moment()))
+        .filter(|index| is_about_user_request(run, *index))
+        .filter_map(|index| Some(line(run, index, 0)?.text))
+}
+
+/// Returns whether a line is about a request, and the user has made one by then. A script sends its
+/// requests through the user's client, so the client does not tell them apart.
+fn is_about_user_request(run: &Run, index: usize) -> bool {
+    let Some(line) = run.journal().lines().get(index) else {
+        return false;
+    };
+    let is_earlier_request =
+        |taken: &RunAction| taken.number <= line.number && taken.action.is_request();
+    matches!(line.event, SignificantEvent::Request { .. })
+        && run.actions().iter().any(is_earlier_request)
 }
 
 fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {

@@ -7,6 +7,8 @@ use std::sync::Arc;
 use raftworks_scenario::{MarkKind, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Index, Selector, ServerId, Time};
 
+use crate::markup::emphasis;
+use crate::timeline::split_first_sentence;
 use crate::{i18n, t};
 
 /// The scenario. After three writes, it waits for a second leader and sends it a fourth, which
@@ -98,6 +100,22 @@ pub struct IntroductionView {
     pub details: String,
     /// The number of writes before the crash, once it has happened.
     pub writes_before_crash: Option<u64>,
+}
+
+impl IntroductionView {
+    /// Returns the text for a screen reader, with one sentence per line. The story adds to its
+    /// text, and only the lines that are new are spoken.
+    pub fn spoken(&self) -> String {
+        let details = emphasis::plain(&self.details);
+        let mut lines = self.headline.clone();
+        let mut rest = details.as_str();
+        while !rest.is_empty() {
+            let (sentence, later) = split_first_sentence(rest);
+            lines.push(sentence);
+            rest = later;
+        }
+        lines.join("\n")
+    }
 }
 
 /// Returns the text for the playhead of `run`.

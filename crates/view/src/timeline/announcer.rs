@@ -33,7 +33,7 @@ const REASONS: [LabelKind; 8] = [
     LabelKind::VoteRefused,
 ];
 
-/// The text of the live region for labels.
+/// The labels that are waiting to be announced.
 #[derive(Clone, Debug, Default)]
 pub struct Announcer {
     /// The first event whose labels are announced.
@@ -44,7 +44,6 @@ pub struct Announcer {
     collected: Vec<(LabelKind, String)>,
     /// Time left until the next announcement may be made.
     quiet_ms: f64,
-    text: String,
 }
 
 impl Announcer {
@@ -57,9 +56,9 @@ impl Announcer {
         }
     }
 
-    /// Collects the new labels after a frame of `wall_ms`, and announces them if it is time. If
-    /// `has_status` is set, another live region has the cluster's status, which is not repeated.
-    pub fn update(&mut self, pacer: &Pacer, wall_ms: f64, has_status: bool) {
+    /// Collects the new labels after a frame of `wall_ms`, and returns their announcement if it is
+    /// time. If `has_status` is set, the cluster's status is announced too, and is not repeated.
+    pub fn update(&mut self, pacer: &Pacer, wall_ms: f64, has_status: bool) -> Option<String> {
         let before = std::mem::take(&mut self.on_screen);
         for shown in pacer.labels() {
             let kind = shown.label.kind;
@@ -74,15 +73,16 @@ impl Announcer {
         }
 
         self.quiet_ms -= wall_ms;
-        if self.quiet_ms <= 0.0 {
-            self.flush();
+        if self.quiet_ms > 0.0 {
+            return None;
         }
+        self.flush()
     }
 
-    /// Announces the collected labels at once. Call it when playback stops.
-    pub fn flush(&mut self) {
+    /// Returns the announcement of the collected labels at once. Call it when playback stops.
+    pub fn flush(&mut self) -> Option<String> {
         if self.collected.is_empty() {
-            return;
+            return None;
         }
 
         // Drop the least decisive labels first. `collected` has at most one of each kind.
@@ -92,17 +92,9 @@ impl Announcer {
             }
         }
 
-        self.text.clear();
-        for (_, sentence) in self.collected.drain(..) {
-            self.text.push_str(&sentence);
-            self.text.push(' ');
-        }
         self.quiet_ms = INTERVAL_MS;
-    }
-
-    /// Returns the latest announcement.
-    pub fn text(&self) -> &str {
-        self.text.trim_end()
+        let sentences: Vec<String> = self.collected.drain(..).map(|(_, text)| text).collect();
+        Some(sentences.join(" "))
     }
 }
 
@@ -131,11 +123,8 @@ mod tests {
         for _ in 0..200 {
             let mut left_ms = FRAME_MS;
             while pacer.advance(&mut run, &mut left_ms, plan).can_continue() {}
-            announcer.update(&pacer, FRAME_MS, has_status);
-            heard.push(announcer.text().to_owned());
+            heard.extend(announcer.update(&pacer, FRAME_MS, has_status));
         }
-        heard.dedup();
-        heard.retain(|text| !text.is_empty());
         heard
     }
 

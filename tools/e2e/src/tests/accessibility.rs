@@ -296,15 +296,12 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .is_some_and(|label| label.contains("AppendEntries")),
     )?;
 
-    let script = r"
-        const region = document.querySelector('.headline').closest('[aria-live]');
-        return region?.getAttribute('aria-live');";
-    let aria_live = browser.run(script)?;
-    check_eq(
-        "the caption's aria-live attribute",
-        aria_live,
-        json!("polite"),
-    )
+    let is_announced = r"
+        const region = document.querySelector('[data-part=announcer][aria-live=polite]');
+        return region.textContent.includes(document.querySelector('.headline').textContent);";
+    browser
+        .wait("the caption's announcement", is_announced)
+        .map(drop)
 }
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.

@@ -122,7 +122,7 @@ fn read_the_failure(browser: &Browser<'_>) -> TestResult {
         "[data-part=scenarios] summary",
         "of 11 scenarios passed",
     )?;
-    wait_for_text(browser, "[data-part=announcement]", &headline)?;
+    wait_for_text(browser, "[data-part=announcer]", &headline)?;
     check_eq(
         "the filled buttons",
         filled_buttons(browser)?,
@@ -319,8 +319,8 @@ fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait_for("[data-brief=task]")?;
     check_eq(
         "the announcement",
-        browser.text("[data-part=announcement]")?,
-        String::new(),
+        browser.run("return document.querySelector('.work').dataset.announce ?? null")?,
+        json!(null),
     )
 }
 

@@ -11,6 +11,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("contents_search_ranks_the_best_first", START, ranking),
     test("contents_and_playground_link_each_other", START, round_trip),
     test(
+        "explore_keeps_its_run_across_the_sites_pages",
+        "index.html#v=2&text=servers+7",
+        kept_run,
+    ),
+    test(
         "contents_search_leaves_enter_to_an_input_method",
         START,
         composition,
@@ -81,6 +86,28 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(&["Enter"])?;
     let is_open = "return document.title.includes('lastApplied')";
     browser.wait("the answer", is_open).map(drop)
+}
+
+fn kept_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.act('crash 6'); raftworks.act('crash 7')")?;
+    let digest = browser.digest()?;
+
+    browser.type_text("/odd number")?;
+    let is_found = "return document.querySelector('#found-0')?.innerText.includes('odd')";
+    browser.wait("the answer in the search", is_found)?;
+    browser.press(&["Enter"])?;
+    browser.wait("the answer", "return document.title.includes('odd')")?;
+    browser.click("header [href$=explore]")?;
+    browser.wait_ready()?;
+    check_eq("the run after an answer", browser.digest()?, digest.clone())?;
+
+    browser.click("[data-nav=learn]")?;
+    browser.click(".first-steps [href='learn/']")?;
+    browser.click("main a[href*=log-conflicts]")?;
+    browser.wait_ready()?;
+    browser.click("[data-nav=explore]")?;
+    browser.wait_for(".explore")?;
+    check_eq("the run after a chapter", browser.digest()?, digest)
 }
 
 fn composition(browser: &Browser<'_>, server: &TestServer) -> TestResult {

@@ -153,6 +153,7 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "performance")?;
+    browser.wait_for(".lab-result + .lab-chart + p")?;
 
     // Results that arrive must neither move a control nor erase what is being typed.
     browser.run("document.querySelector('[name=load]').value = '30'")?;

@@ -43,10 +43,8 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.press(&["Tab", "Enter"])?;
     let is_announced = r"
-        const verdict = document.querySelector('[data-part=verdict]');
-        return (
-            verdict?.innerText.startsWith('Correct.') &&
-            verdict.parentElement.getAttribute('role') === 'status'
+        return ['verdict', 'announcer'].every((part) =>
+            document.querySelector(`[data-part=${part}]`)?.textContent.includes('Correct.'),
         );";
     browser.wait("the verdict", is_announced)?;
     browser.wait(

@@ -18,6 +18,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         panic,
     ),
     test(
+        "starting_over_after_a_panic_discards_the_saved_run",
+        "index.html#v=2&text=servers+7",
+        start_over,
+    ),
+    test(
         "a_navigation_wins_over_a_pending_url_update",
         "index.html#tab=explore",
         navigation_race,
@@ -104,4 +109,21 @@ fn panic(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .wait("stepping to work after recovery", &has_stepped)
         .map(drop)
+}
+
+fn start_over(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("try { raftworks.panic() } catch {}")?;
+    browser.wait_for("#start-over")?;
+    browser.take_console_errors()?;
+
+    browser.click("#start-over")?;
+    browser.wait_for(".page:not(.first) [data-command=crash-leader]")?;
+    browser.wait_ready()?;
+    browser.click("[data-nav=explore]")?;
+    browser.wait_for(".explore")?;
+    let servers = browser.run("return raftworks.state().servers.length")?;
+    check_eq("the servers in Explore", servers, 5.into())?;
+
+    // The crashed instance may have reported more errors while the page unloaded.
+    browser.take_console_errors().map(drop)
 }

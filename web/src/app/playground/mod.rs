@@ -2,14 +2,10 @@
 
 mod run_layout;
 
-use std::rc::Rc;
-
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Tab, UiChange};
-use raftworks_view::recording::RecordedRun;
-use raftworks_view::selection::Selection;
 use raftworks_view::t;
-use run_layout::{RunKind, RunLayout};
+use run_layout::{LayoutKind, RunLayout};
 use yew::prelude::*;
 
 use super::shortcuts::use_shortcuts;
@@ -19,7 +15,8 @@ use crate::components::header::header;
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::use_menu_dismissal;
 use crate::components::{UiContext, use_player, use_view_model};
-use crate::player::UpdateRate;
+use crate::platform;
+use crate::player::{Playback, UpdateRate};
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::lazy::{Failures, Labs, Panels, use_dialogs, use_lazy};
 use crate::tabs::lazy_build;
@@ -32,8 +29,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_shortcuts(ui);
     use_menu_dismissal();
     use_follow_player_tab(ui);
-    use_message_deselection(ui);
-    let is_recording = use_recording(ui);
+    use_follow_run(ui);
     let dropped = use_dropped_file();
     use_url_sync(ui);
 
@@ -41,9 +37,10 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         player,
         UpdateRate::EveryFrame,
         player.clone(),
-        |player, run, _| RunKind::of(player, run),
+        |player, run, _| LayoutKind::of(player, run),
     );
-    let is_challenge = kind == RunKind::Challenge;
+    let is_challenge = kind == LayoutKind::Challenge;
+    let is_recording = player.shows_recording();
 
     let failures = use_failures_module(ui, is_recording, is_challenge);
     let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
@@ -55,7 +52,8 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let shows_sequence = state.main_view == MainView::Sequence;
     let panels = use_lazy::<Panels>(ui, shows_panels || shows_sequence);
 
-    let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
+    let is_introduction =
+        kind == LayoutKind::Introduction && state.tab == Tab::Learn && !shows_panels;
     let class = classes!(
         "player",
         if is_recording {
@@ -64,7 +62,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
             state.tab.key()
         },
         is_challenge.then_some("challenge"),
-        (kind == RunKind::WithoutTerms).then_some("hides-timeline"),
+        (kind == LayoutKind::WithoutTerms).then_some("hides-timeline"),
         ui.shows_slides().then_some("presenting"),
     );
     // State classes that the styles of several components depend on.
@@ -164,47 +162,20 @@ fn use_follow_player_tab(ui: &UiContext) {
     });
 }
 
-/// Deselects a message when another run opens, in which its ID means something else.
+/// Updates the UI state whenever the player shows another run. Every route to a run ends here:
+/// menus, the search, the editor, Undo, the browser's history and the JavaScript API.
 #[hook]
-fn use_message_deselection(ui: &UiContext) {
-    let loads = use_player(&ui.player, |player, _, _| {
-        player.read(|playback| playback.loads)
-    });
-    let ui = ui.clone();
-    use_effect_with(*loads, move |_| {
-        if let Selection::Message(_) = ui.state.selection {
-            ui.select_callback().emit(Selection::Nothing);
-        }
-    });
-}
-
-/// A recording that equals only itself, so that opening the same file again counts as a change.
-struct ShownRecording(Rc<RecordedRun>);
-
-impl PartialEq for ShownRecording {
-    fn eq(&self, other: &ShownRecording) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-/// Returns whether the player shows a recording, and resets the UI state when that changes or
-/// another recording opens.
-#[hook]
-fn use_recording(ui: &UiContext) -> bool {
+fn use_follow_run(ui: &UiContext) {
     let shown = use_view_model(
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, _| player.recording().map(ShownRecording),
+        |player, _, _| (player.read(Playback::run_id), player.run_kind()),
     );
 
-    let ui = ui.clone();
-    use_effect_with(Rc::clone(&shown), move |shown| {
-        if shown.is_some() || ui.state.is_recording {
-            let change = UiChange::ShowRecording(shown.is_some());
-            ui.run.emit(UiCommand::Ui(change));
-        }
+    let run = ui.run.clone();
+    use_effect_with(*shown, move |&(_, kind)| {
+        platform::close_menus(None);
+        run.emit(UiCommand::Ui(UiChange::ShowRun(kind)));
     });
-
-    shown.is_some()
 }

@@ -19,7 +19,7 @@ use crate::tabs::learn::Learn;
 /// A column of text, the picture, and the controls below it.
 pub(super) struct RunLayout<'a> {
     pub(super) ui: &'a UiContext,
-    pub(super) kind: RunKind,
+    pub(super) kind: LayoutKind,
     /// Whether the first screen is shown, which has a picture and controls of its own.
     pub(super) is_introduction: bool,
     /// Lazily loaded code, or `None` until it has been downloaded.
@@ -34,7 +34,7 @@ impl RunLayout<'_> {
     pub(super) fn render(&self) -> Html {
         // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
         let is_explore = self.ui.state.tab == Tab::Explore && !self.ui.player.shows_recording();
-        let is_picture_first = is_explore || self.kind == RunKind::Challenge;
+        let is_picture_first = is_explore || self.kind == LayoutKind::Challenge;
         html! {
             <>
                 if is_picture_first {
@@ -72,11 +72,11 @@ impl RunLayout<'_> {
 
         // A panel that is opened on the first screen needs the usual layout.
         let is_course = ui.state.tab == Tab::Learn
-            && (self.is_introduction || self.kind != RunKind::Introduction);
+            && (self.is_introduction || self.kind != LayoutKind::Introduction);
         html! {
             if player.shows_recording() {
                 { self.recording_part(Part::Caption) }
-            } else if self.kind == RunKind::Challenge {
+            } else if self.kind == LayoutKind::Challenge {
                 { challenge::render(ui) }
             } else if player.live().is_some() {
                 { ui.live_part(LivePart::Caption(replacement)) }
@@ -98,10 +98,8 @@ impl RunLayout<'_> {
             return self.recording_part(recording_panels(ui, self.panels));
         }
 
-        let is_open =
-            ui.state.panel.is_some() && !ui.state.is_presenting && self.kind != RunKind::Challenge;
         match self.panels {
-            Some(panels) if is_open || ui.is_sandbox() => (panels.explore)(ui),
+            Some(panels) if ui.has_panel_area() => (panels.explore)(ui),
             _ => Html::default(),
         }
     }
@@ -119,7 +117,7 @@ impl RunLayout<'_> {
         let ui = self.ui;
         html! {
             <PlaybackControls ui={ui.clone()} steps={self.failure.steps.clone()}>
-                if ui.is_sandbox() && self.kind != RunKind::Challenge {
+                if ui.is_sandbox() && self.kind != LayoutKind::Challenge {
                     <UndoButtons ..ui.clone() />
                 }
             </PlaybackControls>
@@ -129,7 +127,7 @@ impl RunLayout<'_> {
 
 /// The kinds of run that have a layout of their own.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum RunKind {
+pub(super) enum LayoutKind {
     /// The cluster on the first screen, before any chapter is open.
     Introduction,
     /// A challenge that is open in Explore.
@@ -140,16 +138,16 @@ pub(super) enum RunKind {
     Other,
 }
 
-impl RunKind {
-    pub(super) fn of(player: &Player, run: &Run) -> RunKind {
+impl LayoutKind {
+    pub(super) fn of(player: &Player, run: &Run) -> LayoutKind {
         if player.shows_introduction() {
-            RunKind::Introduction
+            LayoutKind::Introduction
         } else if run.scenario().is_challenge() && player.tab() == Tab::Explore {
-            RunKind::Challenge
+            LayoutKind::Challenge
         } else if player.tab() == Tab::Learn && !run.world().details().contains(Details::TERMS) {
-            RunKind::WithoutTerms
+            LayoutKind::WithoutTerms
         } else {
-            RunKind::Other
+            LayoutKind::Other
         }
     }
 }

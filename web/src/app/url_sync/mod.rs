@@ -1,7 +1,6 @@
 //! Keeps the URL fragment in sync with the UI, so that reload, Back and Forward restore it.
 
 mod open_fragment;
-mod session;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -12,8 +11,6 @@ use raftworks_labs::security::view::AttackCase;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
-use session::save_session;
-pub(crate) use session::{restore_explore_history, restore_explore_run};
 use wasm_bindgen::JsCast as _;
 use web_sys::HashChangeEvent;
 use yew::prelude::*;
@@ -105,7 +102,7 @@ impl UrlSync {
         });
 
         let handle = player.clone();
-        let page_hide = Listener::new(&window, "pagehide", move |_| save_session(&handle));
+        let page_hide = Listener::new(&window, "pagehide", move |_| handle.save_session());
         Some([navigation, page_hide])
     }
 

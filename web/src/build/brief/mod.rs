@@ -79,8 +79,8 @@ fn scenario_results(frame: &Frame<'_>) -> Html {
     }
 }
 
-/// Returns the sentence with which a screen reader announces the state of the tests, and its ID.
-pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
+/// Returns the sentence with which a screen reader announces the state of the tests.
+pub(super) fn announcement(state: &State) -> Option<String> {
     if let Some(test) = state.test() {
         let text = match state.brief() {
             Brief::Progress(_) if test.is_disconnected => t!("tab-disconnected"),
@@ -88,7 +88,7 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
             // A test is not announced until it has lasted long enough to show its progress.
             Brief::Task | Brief::Result(_) => "",
         };
-        return Some((test.id, text.to_owned()));
+        return Some(text.to_owned());
     }
 
     let result = state.result().filter(|result| state.is_latest(result))?;
@@ -100,7 +100,7 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
             format!("{} {}", notice.headline, notice.quote.unwrap_or_default())
         }
     };
-    Some((result.id, text))
+    Some(text)
 }
 
 /// Returns the explanation of a test that has neither passed nor failed.
@@ -213,9 +213,9 @@ fn failure(
             { headline(Some("is-failure"), &explanation.headline) }
             { quote(explanation.quote.as_ref()) }
             <p class="more">{ rich(&explanation.details) }</p>
-            <div aria-live="polite">
+            <div>
                 if let Some(hint) = result.hint {
-                    <p class="aside" data-part="hint">
+                    <p class="aside" data-part="hint" data-announce={hint_text(hint).to_string()}>
                         <b>{ t!("tab-hint", number = hint.number(), hints = Hint::COUNT) }</b>{ " " }
                         { rich(hint_text(hint)) }
                     </p>

@@ -8,6 +8,7 @@ use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::command_name;
+use raftworks_view::explain::narration::join_sentences;
 use yew::prelude::*;
 
 use super::Play;
@@ -59,6 +60,12 @@ fn Caption(props: &CaptionProps) -> Html {
         },
     );
     let (ending, (status, details), notice) = &*view;
+    let spoken = match ending {
+        Some(ending) => {
+            join_sentences(&[&ending.headline.to_string(), &ending.details.to_string()])
+        }
+        None => join_sentences(&[status, details]),
+    };
 
     // The button that opened the cluster is gone, and has taken the focus with it.
     let section = use_node_ref();
@@ -83,7 +90,7 @@ fn Caption(props: &CaptionProps) -> Html {
                 if let Some(counterexample) = props.counterexample.clone().filter(|_| ending.is_none()) {
                     { counterexample }
                 } else {
-                    <div class="sentence" data-part="sentence" aria-live="polite">
+                    <div class="sentence" data-part="sentence" data-announce={spoken}>
                         if let Some(ending) = ending {
                             { ending_text(ending) }
                         } else {
@@ -120,7 +127,6 @@ fn title_bar(ui: &UiContext, stage: Stage) -> Html {
     let run = ui.run.clone();
     let close = move |_: MouseEvent| {
         player.close_live();
-        run.emit(UiCommand::Ui(UiChange::ShowRecording(false)));
         run.emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
     };
 

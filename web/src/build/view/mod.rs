@@ -22,7 +22,7 @@ use super::text::rich;
 use super::{brief, call_panel, stage_menu};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::{UiContext, use_focus_rescue, use_player, use_style_sheet};
+use crate::components::{UiContext, use_player, use_style_sheet};
 use crate::platform::{self, label_id};
 
 /// The contents of the tab.
@@ -38,7 +38,6 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
 
     let (jump, on_jump) = use_jump();
     let on_run = use_callback(player.clone(), |(), player| controller::run_tests(player));
-    use_focus_rescue(".work", &[".brief-text", ".code-text", "[data-pane=code]"]);
 
     let is_styled = use_style_sheet(player, super::STYLE_SHEET);
     if !is_styled {
@@ -52,7 +51,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     );
     html! {
         <>
-            <div {class} data-part="build">
+            <div {class} data-part="build" data-announce={brief::announcement(&state)}>
                 { stage_menu::render(&frame) }
                 { brief::render(&frame, &on_jump) }
                 { code_pane(&frame, jump, &on_run) }
@@ -61,11 +60,6 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
                 { cluster(&frame) }
             </div>
             { transport(&frame) }
-            <div class="hidden" role="status" data-part="announcement">
-                { for brief::announcement(&state).map(|(id, text)| html! {
-                    <p key={id}>{ text }</p>
-                }) }
-            </div>
         </>
     }
 }

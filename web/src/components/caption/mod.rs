@@ -8,6 +8,7 @@ use raftworks_scenario::Run;
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header::{self, HeaderView};
 use raftworks_view::app::state::{AppState, Tab};
+use raftworks_view::explain::journal::spoken_newest_line;
 use raftworks_view::explain::narration::{Audience, CaptionSource, Narration, narration};
 use raftworks_view::{i18n, t};
 pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers};
@@ -83,7 +84,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 if let Some(replacement) = &props.replacement {
                     { replacement.clone() }
                 } else {
-                    { live_region(&view.narration, has_history, props.after.clone()) }
+                    { sentence(&view, has_history, props.after.clone()) }
                     if let CaptionTiming::Earlier { time_us } = timing {
                         <p class="earlier" data-part="earlier">
                             { t!("player-earlier-caption", time = i18n::time(time_us)) }
@@ -105,6 +106,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
 #[derive(PartialEq)]
 struct CaptionView {
     narration: Narration,
+    spoken_newest_line: String,
     timing: CaptionTiming,
     header: HeaderView,
     scenario_key: Option<&'static str>,
@@ -129,6 +131,7 @@ fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhe
 
     CaptionView {
         narration: narration(narrated, playhead, audience),
+        spoken_newest_line: spoken_newest_line(narrated),
         timing: caption_timing(player, narrated, playhead),
         header: header::header(run),
         scenario_key: player.scenario_key(),
@@ -169,15 +172,17 @@ fn use_scroll_reset(headline: &str) -> NodeRef {
     node
 }
 
-/// Renders the caption in a live region, which stays in place so that each caption is announced
-/// once. If the page `has_history`, a list of what has happened so far, the newest line of that
-/// list is not repeated here.
-fn live_region(narration: &Narration, has_history: bool, after: Option<Html>) -> Html {
+/// Renders the caption. If the page `has_history`, a list of what has happened so far, the newest
+/// line of that list is not repeated here.
+fn sentence(view: &CaptionView, has_history: bool, after: Option<Html>) -> Html {
+    let narration = &view.narration;
     html! {
-        <div class="sentence" data-part="sentence" aria-live="polite">
+        <div class="sentence" data-part="sentence" data-announce={narration.spoken()}>
             { text::caption(narration) }
             if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
-                <p class="citation" data-part="newest-line">{ with_identifiers(line) }</p>
+                <p class="citation" data-part="newest-line" data-announce={view.spoken_newest_line.clone()}>
+                    { with_identifiers(line) }
+                </p>
             }
             // Beside a component that renders nothing, Yew inserts new siblings out of order.
             <div>{ after }</div>
@@ -231,17 +236,19 @@ fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTimi
 pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>) -> Html {
     let player = player.clone();
     let dismiss = move |_: MouseEvent| player.dismiss_notice();
+    let stopped = abort_reason.map(|finding| t!("page-stopped", finding));
     html! {
-        <div aria-live="assertive">
+        <div>
             if let Some(notice) = notice {
-                <p class="notice" data-part="notice"><span>{ with_identifiers(notice) }</span>
+                <p class="notice" data-part="notice" data-announce={notice.to_owned()}>
+                    <span>{ with_identifiers(notice) }</span>
                     <button type="button" aria-label={t!("page-close")} onclick={dismiss}>
                         { icon(Icon::Cross) }
                     </button>
                 </p>
             }
-            if let Some(abort_reason) = abort_reason {
-                <p class="notice" data-part="finding">{ t!("page-stopped", finding = abort_reason) }</p>
+            if let Some(stopped) = stopped {
+                <p class="notice" data-part="finding" data-announce={stopped.clone()}>{ stopped }</p>
             }
         </div>
     }

@@ -242,6 +242,7 @@ impl Surface {
             patcher.patch(&svg, parts);
         }
 
+        patcher.hide_messages(viewport.is_playing, self.options.borrow().selection);
         patcher.apply_poses(painter.poses(run.world(), pacer));
     }
 }

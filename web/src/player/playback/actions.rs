@@ -79,6 +79,7 @@ impl Playback {
             self.apply_action(action);
         }
         self.group_actions_since(before);
+        self.announce_requests_since(before);
     }
 
     /// Applies an action to the run, without forking a branch or stopping the script.

@@ -15,13 +15,14 @@ impl Playback {
         share_link::encode(&link)
     }
 
-    /// Restores a run from its [`Playback::fragment`] at once. An invalid fragment is ignored.
-    pub fn restore_run(&mut self, fragment: &str) {
+    /// Loads the run of a [`Playback::fragment`] before its first event, and remembers the position
+    /// that the fragment names. An invalid fragment is ignored.
+    pub(in crate::player) fn load_unplayed(&mut self, fragment: &str) {
         if let Ok(link) = share_link::decode(fragment)
-            && let Ok(run) = link.run()
+            && let Ok(run) = link.unplayed_run()
         {
             self.load(SavedRun::new(run, link.source.clone()));
-            self.arrive_at(&link);
+            self.unplayed_link = Some(link);
         }
     }
 

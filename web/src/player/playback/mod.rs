@@ -33,7 +33,7 @@ use raftworks_sim::Time;
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
-use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 pub use raftworks_view::timeline::Position;
 use raftworks_view::timeline::steps::{Hold, Steps};
 use raftworks_view::timeline::{Announcer, Pacer, Playhead, Speed, Stop};
@@ -50,10 +50,11 @@ pub struct Playback {
     history: undo::History,
     /// Identifies the event history. No two playbacks share a generation.
     pub(super) generation: u64,
-    /// The number of times that another run has been loaded.
-    pub loads: u64,
+    run_id: u64,
     /// The way in which the run got here.
     pub origin: Origin,
+    /// The position to which a run from session storage has yet to be replayed.
+    pub(super) unplayed_link: Option<ShareLink>,
 
     pacer: Pacer,
     /// The speed that the user or the embedding page has chosen.
@@ -70,8 +71,10 @@ pub struct Playback {
 
     /// The user's answers and bets.
     pub prompts: prompts::Prompts,
-    /// The text for screen readers.
-    pub announcer: Announcer,
+    /// Chooses the labels for screen readers.
+    announcer: Announcer,
+    /// The labels and the results of requests that have yet to be spoken, oldest first.
+    pub(super) announcements: Vec<String>,
     pub(super) notice: Option<Notice>,
     /// Cache of the steps. Finding them simulates ahead, so it waits until a view asks.
     steps: RefCell<Option<Rc<Steps>>>,
@@ -146,8 +149,9 @@ impl Playback {
             tree: BranchTree::new(""),
             history: undo::History::default(),
             generation: new_generation(),
-            loads: 0,
+            run_id: new_generation(),
             origin: Origin::Opened,
+            unplayed_link: None,
             speed: Speed::default(),
             wait: Some(Wait::Idle),
             destination: None,
@@ -156,6 +160,7 @@ impl Playback {
             figure_idles: false,
             prompts: prompts::Prompts::default(),
             announcer: Announcer::default(),
+            announcements: Vec::new(),
             notice: None,
             steps: RefCell::default(),
         }
@@ -164,6 +169,12 @@ impl Playback {
     /// Returns the run.
     pub fn run(&self) -> &Run {
         &self.run
+    }
+
+    /// Returns a number that changes when another run is loaded, but not when this one is changed
+    /// or forked. No two playbacks share it.
+    pub fn run_id(&self) -> u64 {
+        self.run_id
     }
 
     pub(super) fn pacer(&self) -> &Pacer {
@@ -202,10 +213,11 @@ impl Playback {
     pub(super) fn load(&mut self, saved: SavedRun) {
         debug_assert!(saved.run.event_index().is_some(), "views need the index");
         self.set_run(saved);
-        self.loads += 1;
+        self.run_id = self.generation;
 
         self.tree = BranchTree::new("");
         self.origin = Origin::Opened;
+        self.unplayed_link = None;
         self.notice = None;
         self.clip = clip::ClipState::default();
         self.figure = None;

@@ -3,6 +3,7 @@
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
 use raftworks_view::app::state::Tab;
+use raftworks_view::explain::journal::user_requests_since;
 use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::{Announcer, Plan, Progress, Stop, reading_ms};
 
@@ -161,6 +162,7 @@ impl Playback {
 
         self.drop_expired_notice();
 
+        let first_event = self.run.moment();
         while self.wait.is_none() {
             // A figure may rewind to repeat its heartbeats. That ends the frame, which a short loop
             // at a high speed would otherwise fill.
@@ -183,7 +185,10 @@ impl Playback {
                     self.finish_clip();
                     break;
                 }
-                Progress::Stopped if self.figure.is_some() => return self.wait_at_step(),
+                Progress::Stopped if self.figure.is_some() => {
+                    self.wait_at_step();
+                    break;
+                }
                 Progress::Stopped | Progress::Invitation => self.arrive(),
                 Progress::OutOfTime | Progress::Blocked => break,
             }
@@ -192,10 +197,18 @@ impl Playback {
                 self.arrive();
             }
         }
+        self.announce_requests_since(first_event);
     }
 
-    /// Passes the labels of a frame of `wall_ms` to the announcer.
-    pub(in crate::player) fn announce(&mut self, wall_ms: f64, tab: Tab) {
+    /// Announces what has become of the user's requests from event `moment` up to the playhead.
+    /// Unlike labels, these are never dropped.
+    pub(super) fn announce_requests_since(&mut self, moment: u64) {
+        self.announcements
+            .extend(user_requests_since(&self.run, moment));
+    }
+
+    /// Announces the decisive labels of a frame of `wall_ms`.
+    pub(in crate::player) fn announce_labels(&mut self, wall_ms: f64, tab: Tab) {
         // A looping clip would keep a screen reader talking over the page that embeds it. An
         // application is normally shown in the Raft vs. CRDTs view, which draws no labels.
         if self.clip().looping || self.run.scenario().cluster.application.is_some() {
@@ -204,9 +217,10 @@ impl Playback {
 
         let is_narrated = self.is_within_step() || self.run.world().caption().is_some();
         let has_status = matches!(tab, Tab::Learn | Tab::Explore) && !is_narrated;
-        self.announcer.update(&self.pacer, wall_ms, has_status);
+        let labels = self.announcer.update(&self.pacer, wall_ms, has_status);
+        self.announcements.extend(labels);
         if self.wait.is_some() {
-            self.announcer.flush();
+            self.announcements.extend(self.announcer.flush());
         }
     }
 

@@ -23,7 +23,9 @@ impl Playback {
 
     /// Pauses and steps forward by `events`, or back if that is negative.
     pub fn step_by(&mut self, events: i64) {
-        self.pause_at(self.run.moment().saturating_add_signed(events));
+        let before = self.run.moment();
+        self.pause_at(before.saturating_add_signed(events));
+        self.announce_requests_since(before);
     }
 
     /// Seeks toward `target`, until `is_over_budget` objects to the number of new events or the run

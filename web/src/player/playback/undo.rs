@@ -38,6 +38,8 @@ struct ReplacedRun {
     saved: SavedRun,
     tree: BranchTree<SavedRun>,
     inherited: Vec<RunAction>,
+    /// The playhead. A run from session storage may not have been replayed this far.
+    moment: u64,
     time_us: u64,
 }
 
@@ -196,12 +198,17 @@ impl Playback {
     }
 
     fn to_replaced_run(&self, step: HistoryStep) -> ReplacedRun {
+        let (moment, time_us) = match &self.unplayed_link {
+            Some(link) => (link.moment, link.time_us),
+            None => (self.run.moment(), self.pacer.now().0),
+        };
         ReplacedRun {
             step,
             saved: self.to_saved_run(),
             tree: self.tree.clone(),
             inherited: self.history.inherited.clone(),
-            time_us: self.pacer.now().0,
+            moment,
+            time_us,
         }
     }
 
@@ -211,6 +218,7 @@ impl Playback {
         self.load(other.saved);
         self.tree = other.tree;
         self.history.inherited = other.inherited;
+        self.run.seek(other.moment);
         self.jump_to(other.time_us);
         current
     }

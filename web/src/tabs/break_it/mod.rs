@@ -12,6 +12,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::explain::counterexample::{Counterexample, CounterexampleStep};
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::explain::rule_story::{RuleStory, forbidden_step};
 use raftworks_view::markup::emphasis;
 use raftworks_view::{describe, t};
@@ -101,8 +102,8 @@ fn BreakIt(props: &BreakItProps) -> Html {
         Some(counterexample) => render_counterexample(player, counterexample),
         None => html! {
             <div class="sentence">
-                <h1 class="headline">{ with_identifiers(&view.title) }</h1>
-                <p class="more">{ with_identifiers(description) }</p>
+                <h1 class="headline" data-announce={view.title.clone()}>{ with_identifiers(&view.title) }</h1>
+                <p class="more" data-announce={description.to_owned()}>{ with_identifiers(description) }</p>
             </div>
         },
     };
@@ -179,8 +180,9 @@ fn rule_enabled_caption(ui: &UiContext, rule: Rule, prevented: Option<&str>) -> 
         Some(step) => t!("break-it-prevented", step),
         None => describe::rule_text(rule).sentence.to_owned(),
     };
+    let spoken = join_sentences(&[t!("break-it-holds"), &details]);
     let replacement = html! {
-        <div class="sentence" data-part="with-the-rule">
+        <div class="sentence" data-part="with-the-rule" data-announce={spoken}>
             <h1 class="headline">{ t!("break-it-holds") }</h1>
             <p class="more">{ with_identifiers(&details) }</p>
         </div>

@@ -2,6 +2,7 @@
 
 use raftworks_sim::Rule;
 use raftworks_view::controls::rule_switches::rules;
+use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -31,8 +32,9 @@ pub(super) fn RuleList(ui: &UiContext) -> Html {
         fold_other_groups(&mut groups);
     }
 
+    let spoken = join_sentences(&[t!("break-it-invitation"), t!("break-it-what-happens")]);
     let replacement = html! {
-        <div class="sentence">
+        <div class="sentence" data-announce={spoken}>
             <h1 class="headline">{ t!("break-it-invitation") }</h1>
             <p class="more">{ t!("break-it-what-happens") }</p>
         </div>

@@ -96,7 +96,7 @@ fn Answer(props: &AnswerProps) -> Html {
     use_close_when_outdated(&props.ui, props.event);
 
     html! {
-        <ol class="answer" data-part="answer" aria-live="polite">
+        <ol class="answer" data-part="answer">
             { for steps.iter().map(|step| answer_step(player, step)) }
         </ol>
     }
@@ -128,7 +128,7 @@ fn answer_step(player: &Player, step: &why::WhyStep) -> Html {
     let event = step.event;
     let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! {
-        <li key={event}>
+        <li key={event} data-announce={step.text.clone()}>
             { with_identifiers(&step.text) }{ " " }
             <button type="button" class="moment" translate="no" title={t!("why-go")} {onclick}>
                 { i18n::time(step.time_us) }

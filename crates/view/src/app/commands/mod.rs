@@ -153,7 +153,7 @@ impl UiCommand {
         }
     }
 
-    /// Returns whether a challenge offers the command: its own moves, and no panel.
+    /// Returns whether a challenge offers the command: its own moves, and no other view.
     fn is_permitted_in_challenge(&self, world: &ScenarioWorld) -> bool {
         let challenge = &world.scenario().challenge;
         match self {
@@ -162,7 +162,9 @@ impl UiCommand {
                 challenge.permits(&Action::Partition(Vec::new(), InFlightPolicy::Drop))
             }
             UiCommand::Write
-            | UiCommand::Ui(UiChange::ShowControls(_) | UiChange::ShowPanel(_)) => false,
+            | UiCommand::Ui(
+                UiChange::ShowControls(_) | UiChange::ShowPanel(_) | UiChange::SetMainView(_),
+            ) => false,
             _ => true,
         }
     }

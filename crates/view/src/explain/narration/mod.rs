@@ -13,7 +13,7 @@ pub use pieces::{CaptionIcon, CaptionPiece, split_at_cells, split_cue};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
-use crate::explain::journal::newest_line;
+use crate::explain::journal::{newest_line, spoken_newest_line};
 use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colors::term_class;
@@ -50,6 +50,28 @@ pub struct Narration {
     pub term_class: String,
 }
 
+impl Narration {
+    /// Returns the caption as plain text, without the newest line of the history.
+    pub fn spoken(&self) -> String {
+        let mut details = String::new();
+        for piece in &self.details {
+            if let CaptionPiece::Text(text) = piece {
+                details.push_str(text);
+            }
+        }
+
+        match self.source {
+            CaptionSource::Scenario => {
+                let [headline, details, cue] =
+                    [&self.headline, &details, &self.cue].map(|text| emphasis::plain(text));
+                join_sentences(&[&headline, &details, &cue])
+            }
+            CaptionSource::Event => join_sentences(&[&self.headline, &self.paper]),
+            CaptionSource::Status => join_sentences(&[&self.headline, &details]),
+        }
+    }
+}
+
 /// The kind of user, which determines when the scenario's captions take precedence.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Audience {
@@ -67,6 +89,35 @@ pub fn status_text(run: &Run) -> (String, String) {
     let status = cluster_status(run.world());
     let details = [status.reason, newest_line(run).unwrap_or_default()].join(" ");
     (status.headline, details.trim().to_owned())
+}
+
+/// Returns the [`status_text`] for a screen reader. The history has a line of its own, because it
+/// changes at other times than the status.
+pub fn spoken_status(run: &Run) -> String {
+    let status = cluster_status(run.world());
+    let sentences = join_sentences(&[&status.headline, &status.reason]);
+    [sentences, spoken_newest_line(run)].join("\n")
+}
+
+/// Joins texts for speech. Each ends in a punctuation mark, so that the voice pauses after it.
+pub fn join_sentences(texts: &[&str]) -> String {
+    let mut joined = String::new();
+    for text in texts.iter().map(|text| text.trim()) {
+        if text.is_empty() {
+            continue;
+        }
+        if !joined.is_empty() {
+            joined.push(' ');
+        }
+        joined.push_str(text);
+        if !text
+            .trim_end_matches(['”', '"', ')'])
+            .ends_with(['.', '?', '!', ':', '…'])
+        {
+            joined.push('.');
+        }
+    }
+    joined
 }
 
 /// Returns whether the scenario's captions are telling the story at the playhead, or are about to.

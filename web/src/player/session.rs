@@ -1,0 +1,72 @@
+//! Keeps Explore's run in session storage, so that it survives a reload or a visit to another page
+//! of the site.
+//!
+//! A long run takes seconds to replay. So it is only loaded when the playground starts, and is
+//! replayed when the user enters Explore. A run that opens in Explore before then replaces it like
+//! any other, and Undo leads back to it.
+
+use raftworks_view::app::share_link;
+
+use super::{Origin, Player, Position};
+use crate::platform::{self, BRANCHES_KEY, EXPLORE_KEY, REDO_KEY};
+
+impl Player {
+    /// Saves Explore's run, its branches and its redo stack.
+    pub fn save_session(&self) {
+        self.in_explore(|explore| {
+            // The user has not entered Explore on this page, so the storage is still up to date.
+            if explore.origin == Origin::Unused || explore.unplayed_link.is_some() {
+                return;
+            }
+
+            let play = if explore.playhead().playing {
+                "play=1&"
+            } else {
+                ""
+            };
+            let run = [play, &explore.fragment()].concat();
+            platform::store_for_session(EXPLORE_KEY, Some(&run));
+            platform::store_for_session(BRANCHES_KEY, explore.save_branches().as_deref());
+            platform::store_for_session(REDO_KEY, explore.save_redo_stack().as_deref());
+        });
+    }
+
+    /// Loads the saved run into Explore, without simulating any of it.
+    pub fn load_session(&self) {
+        if let Some(fragment) = platform::load_for_session(EXPLORE_KEY) {
+            self.in_explore(|explore| explore.load_unplayed(&fragment));
+        }
+    }
+
+    /// Replays the current run to where the user left it, if [`Player::load_session`] loaded it.
+    pub fn resume_session(&self) {
+        let Some(link) = self.update(|playback| playback.unplayed_link.take()) else {
+            return;
+        };
+        let was_playing = platform::load_for_session(EXPLORE_KEY)
+            .is_some_and(|fragment| share_link::requests_autoplay(&fragment));
+
+        self.restore_history();
+        self.replay_to(
+            Position::after(link.moment),
+            Box::new(move |player| {
+                player.update(|playback| playback.arrive_at(&link));
+                if was_playing {
+                    player.autoplay();
+                }
+            }),
+        );
+    }
+
+    /// Restores the saved branches and redo stack, if they belong to the current run.
+    pub fn restore_history(&self) {
+        self.update(|playback| {
+            if let Some(branches) = platform::load_for_session(BRANCHES_KEY) {
+                playback.restore_branches(&branches);
+            }
+            if let Some(redo_stack) = platform::load_for_session(REDO_KEY) {
+                playback.restore_redo_stack(&redo_stack);
+            }
+        });
+    }
+}
