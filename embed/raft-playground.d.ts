@@ -24,7 +24,7 @@ export class RaftPlaygroundElement extends HTMLElement {
   speed: string;
   /** Space-separated list of `cluster`, `logs`, `sequence` and `requests`. */
   views: string;
-  controls: "" | "full" | "basic" | "button" | "none";
+  ui: "" | "full" | "basic" | "button" | "none";
   theme: "" | "auto" | "light" | "dark";
   loading: "" | "lazy" | "eager" | "click";
   width: string;
@@ -49,7 +49,7 @@ export class RaftPlaygroundElement extends HTMLElement {
   step(events?: number): Promise<void>;
   /** Moves to a time in simulated seconds, limited to the range from `start` to `end`. */
   seek(seconds: number): Promise<void>;
-  /** Presses the main button of a figure. Rejects unless `controls` is `"button"`. */
+  /** Presses the main button of a figure. Rejects unless `ui` is `"button"`. */
   press(): Promise<void>;
   /** Performs an action such as `"crash leader"`. Rejects if it is invalid or impossible. */
   act(action: string): Promise<void>;
@@ -154,7 +154,7 @@ export type RaftPlaygroundProps = Partial<
     | "start"
     | "end"
     | "views"
-    | "controls"
+    | "ui"
     | "theme"
     | "loading"
     | "autoplay"

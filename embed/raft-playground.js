@@ -18,7 +18,7 @@ const STRING_ATTRIBUTES = [
   "end",
   "speed",
   "views",
-  "controls",
+  "ui",
   "theme",
   "loading",
   "width",
@@ -28,7 +28,7 @@ const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
 const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "title"];
 /** Valid values of the enumerated attributes. Any other value falls back to the default. */
 const KEYWORDS = {
-  controls: ["full", "basic", "button", "none"],
+  ui: ["full", "basic", "button", "none"],
   loading: ["lazy", "eager", "click"],
   theme: ["auto", "light", "dark"],
 };
@@ -92,7 +92,7 @@ const STYLES = `
   .cluster { opacity: .25; }
   p { max-height: 480px; overflow: auto; margin: 0; padding: 8px 12px; background: canvas; color: canvastext; overflow-wrap: anywhere; }
   .has-poster p { position: absolute; inset: auto 0 0; max-height: 100%; box-sizing: border-box; }
-  :host([controls=button]) .has-poster p { max-height: 96px; font-size: 14px; }
+  :host([ui=button]) .has-poster p { max-height: 96px; font-size: 14px; }
   .has-poster button { background: none; }
   .has-poster :is(.cluster, b), .has-poster:not(.revealed) .spacer, .failed .spacer, .revealed slot { display: none; }
   .box:not(.connected) iframe, .has-poster:not(.revealed) iframe { opacity: 0; pointer-events: none; }
@@ -704,17 +704,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       ? this.text
       : this.#inlineText.replace(/^\n/, "");
 
-    const controls = this.#keyword("controls");
-    const query = {
-      scenario,
-      seed,
-      start,
-      end,
-      speed,
-      views,
-      controls,
-      loop: this.loop ? "1" : "",
-    };
+    const ui = this.#keyword("ui");
+    const query = { scenario, seed, start, end, speed, views, ui, loop: this.loop ? "1" : "" };
     return { player, src, text, link, recording, query };
   }
 
@@ -935,7 +926,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       session.ready.resolve();
     } else if (event === "play") {
       // The idle heartbeats of a figure must not pause another player.
-      if (!this.together && this.#keyword("controls") !== "button")
+      if (!this.together && this.#keyword("ui") !== "button")
         scheduler.played(session, this.autoplay && !session.hasPlayed);
       session.hasPlayed = true;
     } else if (event === "pause") {
@@ -977,7 +968,7 @@ for (const name of STRING_ATTRIBUTES) {
       return this.getAttribute(name) ?? "";
     },
     set(value) {
-      // React sets `controls` to true for <raft-playground controls />.
+      // React sets `ui` to true for <raft-playground ui />.
       if (value == null || value === false) this.removeAttribute(name);
       else this.setAttribute(name, value === true ? "" : value);
     },

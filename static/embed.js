@@ -63,7 +63,7 @@
       play: () => void (raftworks.state().playing || raftworks.toggle()),
       press: () => {
         const button = document.querySelector("[data-command=figure]");
-        if (!button) throw new Error('press() requires controls="button".');
+        if (!button) throw new Error('press() requires ui="button".');
         button.click();
       },
       resume: () => raftworks.play(),

@@ -33,7 +33,7 @@ async fn other_keys_change_nothing() {
     assert_eq!(page.state(), before);
     assert!(!page.has_control("Crash"));
 
-    let watched = Page::embed(&format!("{PAUSED}&controls=basic")).await;
+    let watched = Page::embed(&format!("{PAUSED}&ui=basic")).await;
     watched.click_server(3).await;
     watched.press("c").await;
     assert!(watched.state()["last_action"].is_null());

@@ -9,7 +9,7 @@ const OUTCOME: &str = "[data-part=outcome]";
 
 pub(crate) async fn figure(text: &str) -> Page {
     let text = js_sys::encode_uri_component(text);
-    Page::embed(&format!("controls=button&text={text}")).await
+    Page::embed(&format!("ui=button&text={text}")).await
 }
 
 #[wasm_bindgen_test]
@@ -86,7 +86,7 @@ async fn a_caption_before_a_label_keeps_its_outline() {
 #[wasm_bindgen_test]
 async fn a_figure_stays_at_the_caption_that_ends_it() {
     let text = js_sys::encode_uri_component(include_str!("../../static/article/one-leader.raft"));
-    let page = Page::embed(&format!("controls=button&end=S1+sent&text={text}")).await;
+    let page = Page::embed(&format!("ui=button&end=S1+sent&text={text}")).await;
 
     page.click("Write x = 4").await;
     page.advance_until(|| page.has_control("Replay")).await;

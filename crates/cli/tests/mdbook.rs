@@ -79,7 +79,7 @@ fn a_block_becomes_a_player_with_a_poster() {
 #[test]
 fn the_poster_of_a_figure_shows_its_outcome() {
     let steps = "at 1s say \"Crash\"\nthen invite crash 1\nthen after 1ms say \"It is down.\"";
-    let content = processed(&format!("```raft play controls=button\n{steps}\n```\n"));
+    let content = processed(&format!("```raft play ui=button\n{steps}\n```\n"));
     assert!(content.contains("alt=\"It is down.\""), "{content}");
 }
 
@@ -87,7 +87,7 @@ fn the_poster_of_a_figure_shows_its_outcome() {
 fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
     let poster = |ending: &str| {
         let steps = format!("at 1s say \"Wait.\"\nthen after 1ms say \"All are up.\"\n{ending}");
-        let content = processed(&format!("```raft play controls=button\n{steps}```\n"));
+        let content = processed(&format!("```raft play ui=button\n{steps}```\n"));
         let (_, image) = content.split_once("<img").expect("a poster");
         image.to_owned()
     };
@@ -98,7 +98,7 @@ fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
 fn a_figure_ends_at_its_caption_even_if_another_follows_at_once() {
     let text = "at 5ms say \"Apples.\"\nat 10ms say \"Pears.\"\nthen say \"Plums.\"\n";
     let content = processed(&format!(
-        "```raft play controls=button end=Pears\n{text}```\n"
+        "```raft play ui=button end=Pears\n{text}```\n"
     ));
 
     assert!(content.contains(" end=\"Pears\""), "{content}");

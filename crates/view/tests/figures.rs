@@ -70,7 +70,7 @@ fn markup(mut run: Run, file: &str) -> String {
         .map(|step| emphasis::plain(&step.caption))
         .collect();
     format!(
-        r#"<raft-playground src="{file}" controls="button" height="{total}" title="{title}">
+        r#"<raft-playground src="{file}" ui="button" height="{total}" title="{title}">
 <div class="figure-picture" role="img" aria-label="{about}">
 {narrow}
 {wide}
@@ -129,7 +129,7 @@ fn a_figure_ends_at_its_caption_even_if_a_label_follows_at_once() {
                 then say \"Crash\"\nthen invite crash 1\nthen say \"Plums.\"\n";
     // The action of the link is not part of the figure.
     for link in ["", "v=2&seed=1&do=0+at+0s+crash+3&"] {
-        let query = "controls=button&start=Apples&end=Pears";
+        let query = "ui=button&start=Apples&end=Pears";
         let embed = decode_embed(query, &format!("{link}text={text}")).unwrap();
         let figure = Figure::new(&run_of(text), embed.clip).unwrap();
 

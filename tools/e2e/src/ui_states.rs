@@ -591,7 +591,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     ),
     view(
         "embed-figure",
-        "embed.html?controls=button&autoplay=0#text=servers+3%0Aat+0s+timeout+1%0Aat+100ms+say+%22Crash+S1%22%0Athen+invite+crash+1%0Athen+when+leader+say+%22Elected.%22",
+        "embed.html?ui=button&autoplay=0#text=servers+3%0Aat+0s+timeout+1%0Aat+100ms+say+%22Crash+S1%22%0Athen+invite+crash+1%0Athen+when+leader+say+%22Elected.%22",
         "await there('[data-command=figure]')",
     ),
     view(

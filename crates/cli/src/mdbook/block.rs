@@ -15,7 +15,7 @@ use crate::{input, recording_file};
 pub(super) const PREPROCESSOR_OPTIONS: [&str; 3] = ["play", "file", "text"];
 /// The options that become attributes of the element.
 const ATTRIBUTES: [&str; 12] = [
-    "start", "end", "views", "controls", "autoplay", "loop", "together", "speed", "seed", "theme",
+    "start", "end", "views", "ui", "autoplay", "loop", "together", "speed", "seed", "theme",
     "loading", "title",
 ];
 

@@ -91,7 +91,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         None => add_attribute(&mut html, "text", Some(text)),
     }
 
-    let poster_position = match value(options, "controls") {
+    let poster_position = match value(options, "ui") {
         Some("button") => last_step(&run, start, end)?,
         _ => start,
     };
@@ -160,7 +160,7 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     // The player's parser needs a scenario, so it gets the smallest one: `servers 1`.
     const PLACEHOLDER_FRAGMENT: &str = "text=servers+1";
 
-    for name in ["speed", "theme", "controls"] {
+    for name in ["speed", "theme", "ui"] {
         if let Some(value) = value(options, name) {
             let query = format!("{name}={}", escape::url_path(value));
             decode_embed(&query, PLACEHOLDER_FRAGMENT)

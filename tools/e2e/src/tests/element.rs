@@ -352,7 +352,7 @@ fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const warnings = [];
         console.warn = (message) => warnings.push(message);
         const [player] = mount(
-            "<raft-playground scenario=leader-crash lang=fr theme=blue controls name=a alt=b poster=c data-x=d></raft-playground>",
+            "<raft-playground scenario=leader-crash lang=fr theme=blue ui name=a alt=b poster=c data-x=d></raft-playground>",
         );
         await player.state();
         same("the controls", isShown(inside(player, "[data-command=play]")), true);
@@ -420,7 +420,7 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
 
         const [basic] = mount(
-            `<raft-playground text='${text}' start=1s speed=1 autoplay controls=basic></raft-playground>`,
+            `<raft-playground text='${text}' start=1s speed=1 autoplay ui=basic></raft-playground>`,
         );
         await until(async () => (await basic.state()).caption === "This one.");
         same("pauses with basic controls", basic.events.includes("pause"), false);"#;

@@ -87,7 +87,7 @@ fn set_body(browser: &Browser<'_>, elements: &str) -> TestResult {
 fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(
         browser,
-        "<raft-playground scenario=leader-crash start=1s views='cluster logs' controls=basic height=480></raft-playground>",
+        "<raft-playground scenario=leader-crash start=1s views='cluster logs' ui=basic height=480></raft-playground>",
     )?;
     let servers = browser.run("return all()[0].state().then(state => state.servers.length)")?;
     check_eq("servers", servers, 5.into())?;
@@ -115,7 +115,7 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.switch_to_frame(None)?;
     browser.run(
-        "all()[0].setAttribute('controls', 'none'); all()[0].setAttribute('views', 'sequence')",
+        "all()[0].setAttribute('ui', 'none'); all()[0].setAttribute('views', 'sequence')",
     )?;
     browser.run("return all()[0].state()")?;
 
@@ -125,13 +125,13 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return !!document.querySelector('.diagram canvas')",
     )?;
     let transport = browser.run("return document.querySelectorAll('.playback').length")?;
-    check_eq("playback controls with controls=none", transport, 0.into())
+    check_eq("playback controls with ui=none", transport, 0.into())
 }
 
 fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(
         browser,
-        &"<raft-playground scenario=leader-crash controls=none height=200></raft-playground>"
+        &"<raft-playground scenario=leader-crash ui=none height=200></raft-playground>"
             .repeat(2),
     )?;
     let paused =
@@ -190,7 +190,7 @@ fn packaged_figure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         for (const name of ["election", "two-leaders"]) {
             const [player] = mount(
-                `<raft-playground src=figures/${name}.raft controls=button></raft-playground>`,
+                `<raft-playground src=figures/${name}.raft ui=button></raft-playground>`,
             );
             await player.press();
         }"#;

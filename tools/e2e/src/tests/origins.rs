@@ -293,7 +293,7 @@ fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             "end",
             "speed",
             "views",
-            "controls",
+            "ui",
             "theme",
             "title",
             "width",

@@ -196,11 +196,11 @@ fn embedding(pairs: &Pairs, scenario: &Scenario) -> Result<Embedding, LinkError>
 }
 
 fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
-    let Some(name) = value(pairs, "controls") else {
+    let Some(name) = value(pairs, "ui") else {
         return Ok(EmbedControls::default());
     };
     let expected = ExpectedValue::OneOf("full, basic, button, none");
-    find(&CONTROLS, name).ok_or_else(|| bad_parameter("controls", name, expected))
+    find(&CONTROLS, name).ok_or_else(|| bad_parameter("ui", name, expected))
 }
 
 /// An empty or unknown value counts as true.
@@ -271,13 +271,13 @@ mod tests {
             "start=99s&loop=1",
             "views=log",
             "views=",
-            "controls=all",
+            "ui=all",
         ] {
             let query = format!("?scenario=leader-crash&{invalid}");
             assert!(decode_embed(&query, "").is_err(), "{invalid}");
         }
 
-        let query = "?scenario=leader-crash&views=cluster+requests+logs&controls=none";
+        let query = "?scenario=leader-crash&views=cluster+requests+logs&ui=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(
             embedding.views,
