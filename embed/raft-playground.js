@@ -53,7 +53,7 @@ const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
 
 /** Time that a loaded frame has to answer the first message. */
 const HANDSHAKE_TIMEOUT_MS = 5000;
-/** Time after which the page's background is read again, in case its theme switch is animated. */
+/** Time after which the page's text color is read again, in case its theme switch is animated. */
 const THEME_TRANSITION_MS = 500;
 /** Interval at which running players are checked for having been faded in or out. */
 const VISIBILITY_POLL_MS = 250;
@@ -348,40 +348,17 @@ function createFrame(player, query, fragment) {
 
 const darkPreference = () => matchMedia("(prefers-color-scheme: dark)");
 
-/** The alpha above which a background counts as opaque, out of 255. */
-const OPAQUE_ALPHA = 127;
-/** The brightness below which a background counts as dark, out of 255. */
-const DARK_BRIGHTNESS = 110;
-
-/** Returns "light" or "dark", judging by the first opaque background behind the element. */
+/**
+ * Returns "dark" if the element inherits light text, and "light" otherwise. A background can be a
+ * picture, a gradient or a layer behind the content, but the page's text is readable on all of them.
+ */
 function pageTheme(element) {
   // A canvas converts any CSS color syntax to RGB.
-  const context = createElement("canvas", { width: 1, height: 1 }).getContext("2d", {
-    willReadFrequently: true,
-  });
-  const themeOf = (node) => {
-    context.clearRect(0, 0, 1, 1);
-    context.fillStyle = getComputedStyle(node).backgroundColor;
-    context.fillRect(0, 0, 1, 1);
-    const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
-    if (alpha <= OPAQUE_ALPHA) return null;
-    return 0.3 * red + 0.6 * green + 0.1 * blue < DARK_BRIGHTNESS ? "dark" : "light";
-  };
-
-  for (let node = element; node; node = node.parentElement ?? node.getRootNode().host) {
-    const theme = themeOf(node);
-    if (theme) return theme;
-  }
-
-  // Without a background, the browser paints the system color Canvas. A probe leaves it to the
-  // browser to weigh the page's CSS, its <meta name="color-scheme"> and the reader's preference.
-  const probe = createElement("span");
-  probe.style.colorScheme = getComputedStyle(document.documentElement).colorScheme;
-  probe.style.background = "canvas";
-  element.shadowRoot.append(probe);
-  const theme = themeOf(probe);
-  probe.remove();
-  return theme ?? "light";
+  const context = createElement("canvas").getContext("2d", { willReadFrequently: true });
+  context.fillStyle = getComputedStyle(element).color;
+  context.fillRect(0, 0, 1, 1);
+  const [red, green, blue] = context.getImageData(0, 0, 1, 1).data;
+  return 0.3 * red + 0.6 * green + 0.1 * blue > 128 ? "dark" : "light";
 }
 
 /** Calls an observer's `disconnect` when the signal aborts. Returns the observer. */
@@ -804,6 +781,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     );
     const visible = new IntersectionObserver((entries) => {
       session.isInViewport = entries.at(-1).isIntersecting;
+      // A slide may get its colors only when it is shown.
+      this.#updateTheme();
       scheduler.update();
     });
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);

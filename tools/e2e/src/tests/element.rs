@@ -304,7 +304,7 @@ fn theme(browser: &Browser<'_>, _: &TestServer) -> TestResult {
                     (background() === "rgba(0, 0, 0, 0)") === isTransparent,
             );
 
-        document.body.style.background = "white";
+        document.body.style.cssText = "background: white; color: #555";
         await player.seek(2);
         await shows("light", true);
 
@@ -314,8 +314,15 @@ fn theme(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         player.theme = "auto";
         await shows("light", true);
 
-        document.body.style.background = "rgb(30 33 41)";
-        await shows("dark", true);
+        // The text decides, because a background may be a gradient, or may lie behind a slide.
+        for (const [style, theme] of [
+            ["background: linear-gradient(#0b1020, #1b2a49); color: #eee", "dark"],
+            ["background: linear-gradient(white, white) black; color: #246", "light"],
+            ["background: rgb(30 33 41); color: oklch(70% 0.02 220)", "dark"],
+        ]) {
+            document.body.style.cssText = style;
+            await shows(theme, true);
+        }
         same("the time", (await player.state()).time_us, 2e6);"#;
     script(browser, body).map(drop)
 }
