@@ -73,6 +73,7 @@ const FRAMING_HELP =
   "If it is served with X-Frame-Options or frame-ancestors, set them to SAMEORIGIN and 'self'. If this page has a Content Security Policy, it needs frame-src 'self'.";
 const BROWSER_HELP = "The browser may also be too old.";
 const REDIRECT_HELP = "Configure the server to send embed.html without that redirect.";
+const SCRIPT_HELP = "Do not send a policy that requires nonces with the files in its folder.";
 const POLICY_HELP =
   "If this page has a Content Security Policy, serve the player from your own origin.";
 const UNSUPPORTED = "Raft playground: The player could not start. The browser may be too old.";
@@ -213,7 +214,7 @@ async function fetchPlayer(folder) {
 
 /** Returns the error message for a player whose frame has loaded but does not answer. */
 async function explainSilence({ url, redirectedFrom, isLocal }) {
-  const help = isLocal ? FRAMING_HELP : POLICY_HELP;
+  const help = isLocal ? `${FRAMING_HELP} ${SCRIPT_HELP}` : POLICY_HELP;
   if (!redirectedFrom) return `The player at ${url} did not start. ${help} ${BROWSER_HELP}`;
 
   // A redirect to embed/ makes the player look for its files in a folder that does not exist.

@@ -48,7 +48,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
         "<script type=\"module\" src=\"{dir}/raft-playground.js\"></script> <raft-playground link=\"#{fragment}\"></raft-playground>"
     );
     let iframe = format!(
-        "<iframe src=\"{dir}/embed.html?autoplay=0#{fragment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
+        "<iframe src=\"{dir}/embed.html?autoplay=0#{fragment}\" title=\"Raft\" width=\"100%\" height=\"480\" style=\"height: 480px\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
     );
 
     html! {

@@ -11,7 +11,8 @@ pub(super) const NAME: &str = "every_recipe_shows_a_cluster";
 pub(super) const TESTS: &[BrowserTest] = &[chromium_only(test(NAME, "host.html", all))];
 
 /// The page that each tool generates, and the script that checks it.
-const PAGES: [(&str, &str); 10] = [
+const PAGES: [(&str, &str); 11] = [
+    ("hugo/public/index.html", FIGURE),
     ("mdbook/my-book/book/chapter_1.html", ELEMENTS),
     ("mkdocs/site/failover/index.html", ELEMENTS),
     ("sphinx/_build/index.html", ELEMENTS),
@@ -33,6 +34,11 @@ const ELEMENTS: &str = r"
             .then(() => Promise.all(players.map((player) => player.state())))
             .then((states) => states.every((state) => state.servers.length > 1))
     );";
+/// A minifier that drops an attribute's value leaves a player without the figure's button.
+const FIGURE: &str = r"
+    const figure = document.querySelector('raft-playground');
+    window.pressed ??= customElements.whenDefined('raft-playground').then(() => figure.press());
+    return pressed.then(() => figure.state()).then((state) => state.servers.some(({ up }) => !up));";
 const FRAME: &str =
     "return document.querySelector('iframe').contentWindow.raftworks?.state().servers.length > 1";
 const IMAGE: &str = "return document.querySelector('img').naturalWidth > 0";

@@ -40,7 +40,8 @@ const DOCUSAURUS_PACKAGES: [&str; 5] = [
     "webpack@5.102.1",
 ];
 /// The directory and command with which each tool builds its site.
-const BUILDS: [(&str, &str); 7] = [
+const BUILDS: [(&str, &str); 8] = [
+    ("hugo", "hugo --quiet --minify"),
     ("mdbook/my-book", "mdbook build"),
     ("mkdocs", "mkdocs build --quiet"),
     ("sphinx", "sphinx-build -q . _build"),
@@ -74,6 +75,10 @@ pub(crate) fn check() -> TaskResult {
     follow_page(&folder, &search_path)?;
     let notebook = notebook(&folder.join("jupyter/cell.py"))?;
     write(&folder.join("jupyter/raft.ipynb"), &notebook)?;
+
+    // The guide assumes a site that exists already.
+    write(&folder.join("hugo/config.toml"), "")?;
+    write(&folder.join("hugo/layouts/index.html"), "{{ .Content }}")?;
 
     for (directory, command) in BUILDS {
         shell(command, &folder.join(directory), &search_path)?;

@@ -69,6 +69,7 @@ pub(crate) const PROTOC: Prerequisite = program(
     "protobuf-compiler",
     "run `brew install protobuf`",
 );
+pub(crate) const HUGO: Prerequisite = program(&["hugo"], "hugo", "run `brew install hugo`");
 pub(crate) const JEKYLL: Prerequisite = program(&["jekyll"], "jekyll", "run `gem install jekyll`");
 pub(crate) const LIBRSVG: Prerequisite = program(
     &["rsvg-convert"],

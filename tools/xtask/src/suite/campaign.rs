@@ -16,7 +16,7 @@ use crate::ci::{
 };
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
 use crate::install::prerequisites::Prerequisite::ReferenceRust;
-use crate::install::prerequisites::{GIT, GO, JEKYLL, NPM, PROTOC, PYTHON, VALGRIND};
+use crate::install::prerequisites::{GIT, GO, HUGO, JEKYLL, NPM, PROTOC, PYTHON, VALGRIND};
 use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 use crate::workspace::target;
@@ -125,7 +125,7 @@ fn browser_steps() -> Vec<Step> {
             "the embedding recipes work with the real documentation tools",
             embedding_guide::check,
         )
-        .needs(&[JEKYLL])
+        .needs(&[HUGO, JEKYLL])
         .needs(Chromium.prerequisites()),
         Step::new(
             "wasm-pack",
