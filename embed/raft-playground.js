@@ -4,6 +4,10 @@
 // other end is embed.js. A player from another origin is untrusted: its frame is sandboxed, and
 // its messages can only resize the element, answer calls, fire the events listed below and request
 // the WebAssembly modules in the player's folder.
+//
+// While the player loads, the element shows a poster: its own children or, for a figure with one
+// button, the figure's first picture. That picture is markup in the page, so it is downloaded only
+// from the folder of a trusted player.
 
 const PROTOCOL = 1;
 // Kept in a variable because bundlers treat `new URL(…, import.meta.url)` as an asset to bundle.
@@ -82,30 +86,42 @@ const STYLES = `
   :host { display: block; position: relative; max-width: 100%; }
   :host([hidden]), [hidden] { display: none !important; }
   .box { height: 100%; overflow: hidden; }
+  .box:not(.connected, .has-poster, .has-figure) { border-radius: 14px; background: #8882; }
   .spacer { aspect-ratio: 4 / 3; width: 100%; min-height: 480px; max-height: 600px; }
-  iframe, button { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 14px; }
+  iframe, button, .figure { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 14px; }
   button {
     display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 16px;
-    padding: 24px; background: #8882; color: inherit; font: inherit; cursor: pointer;
+    padding: 24px; background: none; color: inherit; font: inherit; cursor: pointer;
   }
-  button svg { flex: none; width: min(240px, 60%); max-height: 70%; fill: currentcolor; }
+  button svg { flex: none; width: 76px; }
   button b { font-size: 1.25em; overflow-wrap: anywhere; }
-  .cluster { opacity: .25; }
   p { max-height: 480px; overflow: auto; margin: 0; padding: 8px 12px; background: canvas; color: canvastext; overflow-wrap: anywhere; }
-  .has-poster p { position: absolute; inset: auto 0 0; max-height: 100%; box-sizing: border-box; }
-  :host([ui=button]) .has-poster p { max-height: 96px; font-size: 14px; }
-  .has-poster button { background: none; }
-  .has-poster :is(.cluster, b), .has-poster:not(.revealed) .spacer, .failed .spacer, .revealed slot { display: none; }
-  .box:not(.connected) iframe, .has-poster:not(.revealed) iframe { opacity: 0; pointer-events: none; }
+  .failed { --raft-loading: hidden; }
+  :is(.has-poster, .has-figure) p { position: absolute; z-index: 1; inset: auto 0 0; max-height: 100%; box-sizing: border-box; }
+  :host([ui=button]) :is(.has-poster, .has-figure) p { max-height: 96px; font-size: 14px; }
+  .has-poster b, .has-poster:not(.revealed) .spacer, .failed:not(.has-figure) .spacer { display: none; }
+  .revealed :is(slot, .figure), .box:not(.has-poster) slot { display: none; }
+  .box:not(.connected) iframe, :is(.has-poster, .has-figure):not(.revealed) iframe { opacity: 0; pointer-events: none; }
   @media (forced-colors: active) {
     button { border: 1px solid; }
   }
   @media print {
-    .has-poster slot { display: contents; }
-    .has-poster :is(iframe, button, .spacer) { display: none; }
-    .box:not(.has-poster, .revealed, .failed) > * { display: none; }
-    .box:not(.has-poster, .revealed, .failed)::before { content: "Interactive figure: " attr(data-title); }
+    .box.has-children slot { display: contents; }
+    .has-children :is(iframe, button, .spacer, .figure) { display: none; }
+    .box:not(.has-children, .revealed, .failed) > * { display: none; }
+    .box:not(.has-children, .revealed, .failed)::before { content: "Interactive figure: " attr(data-title); }
+    .box { background: none !important; }
   }
+`;
+
+/** Added to the player's own styles for a figure's poster, which fills the element as the frame does. */
+const FIGURE_STYLES = `
+  .root {
+    all: initial; display: grid; grid-template: minmax(0, 1fr) auto / minmax(0, 1fr); height: 100%;
+    direction: ltr; visibility: inherit; color: var(--ink);
+  }
+  .root.opaque { background: var(--page); }
+  .figure-picture svg { height: 100%; }
 `;
 
 function createElement(tag, properties = {}, ...children) {
@@ -114,27 +130,19 @@ function createElement(tag, properties = {}, ...children) {
   return element;
 }
 
-/** Draws a play button inside a ring of five servers. */
+/** Draws a round play button. */
 function createPlayIcon() {
   const draw = (tag, attributes) => {
     const shape = document.createElementNS("http://www.w3.org/2000/svg", tag);
     for (const [name, value] of Object.entries(attributes)) shape.setAttribute(name, value);
     return shape;
   };
-  const servers = [
-    [120, 22],
-    [213, 90],
-    [178, 199],
-    [62, 199],
-    [27, 90],
-  ];
 
-  const icon = draw("svg", { viewBox: "0 0 240 240", "aria-hidden": "true" });
+  const icon = draw("svg", { viewBox: "0 0 76 76", "aria-hidden": "true" });
   icon.append(
-    ...servers.map(([cx, cy]) => draw("circle", { class: "cluster", cx, cy, r: 20 })),
     // The triangle is a hole in the disc, so it stays visible if an extension recolors both.
     draw("path", {
-      d: "M84 120a36 36 0 0 0 72 0a36 36 0 0 0-72 0zM110 103l28 17-28 17z",
+      d: "M2 38a36 36 0 0 0 72 0a36 36 0 0 0-72 0zM28 21l28 17-28 17z",
       fill: "#17191d",
       stroke: "#fff",
       "stroke-width": 2,
@@ -176,13 +184,21 @@ async function hasPlayerScript(url) {
   return response?.ok && /script/i.test(response.headers.get("Content-Type"));
 }
 
-/** Downloads embed.html from the folder in the `player` attribute. */
-async function fetchPlayer(folder) {
+/** Returns the URL of embed.html in `folder`, the value of the `player` attribute. */
+function playerUrl(folder) {
   const base = folder && httpUrl(folder.replace(/\/?$/, "/"));
   if (folder && !base) throw new Error(`player="${folder}" is not an http or https URL.`);
   const url = base ? new URL("embed.html", base) : defaultPlayerUrl();
   if (!url) throw new Error(`The player was not found. ${SETUP_HELP}`);
+  return url;
+}
 
+/** Returns whether the player at `url` belongs to the page's origin, or comes with this script. */
+const isTrusted = (url) => url.origin === location.origin || url.href === defaultPlayerUrl()?.href;
+
+/** Downloads embed.html from the folder in the `player` attribute. */
+async function fetchPlayer(folder) {
+  const url = playerUrl(folder);
   const response = await fetch(url).catch(() => {
     throw new DownloadError(
       `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
@@ -244,6 +260,88 @@ async function fetchFile(name, src, player) {
   const isTemporary = !response || response.status >= 500;
   throw isTemporary ? new DownloadError(message) : new Error(message);
 }
+
+/** Downloads a file next to the `player`'s page. Rejects if the server substitutes another. */
+async function fetchPlayerFile(name, player) {
+  const url = new URL(name, player).href;
+  const response = await fetch(url);
+  // Some hosts redirect to a URL without the extension.
+  const isGenuine = [url, url.replace(/\.html$/, "")].includes(response.url);
+  if (!response.ok || !isGenuine) throw new Error(`Could not load ${url}.`);
+  return response.text();
+}
+
+/** Returns the name of the poster's file, if the settings show a ready-made figure from its start. */
+function posterFileOf({ src, query }, player) {
+  const name = /([\w-]+)\.raft$/.exec(src)?.[1];
+  const isReadyMade = httpUrl(src)?.href === new URL(`figures/${name}.raft`, player).href;
+  const isChanged = query.ui !== "button" || query.seed || query.start || query.views;
+  return isReadyMade && !isChanged ? `figures/${name}.figure.html` : null;
+}
+
+/** Downloads a poster. Its file holds a <raft-playground> element, as the article includes it. */
+async function fetchPoster(file, player) {
+  const html = await fetchPlayerFile(file, player);
+  const page = new DOMParser().parseFromString(html, "text/html");
+  const source = page.querySelector("body > raft-playground:first-child");
+  return { source, heightPx: Number(source.getAttribute("height")) };
+}
+
+/** The first picture, caption and button of a figure, which stand in for it while its player loads. */
+class FigurePoster {
+  /** Has a shadow root of its own, so that its styles apply neither to the page nor to the element. */
+  host = createElement("div", { className: "figure" });
+  /** The calls that the reader's taps stand for, each as a name and an argument. */
+  taps = [];
+  heightPx;
+  #root = createElement("div", { className: "root" });
+
+  /**
+   * Resolves to the poster for `settings`, or to null if there is none. `inline` is the hidden
+   * child in which the mdBook preprocessor has put one.
+   */
+  static async load(settings, inline) {
+    const player = playerUrl(settings.player);
+    const file = posterFileOf(settings, player);
+    if (!isTrusted(player) || !(inline || file)) return null;
+
+    const [poster, ...styles] = await Promise.all([
+      inline ? { source: inline, heightPx: inlineHeightPx(inline) } : fetchPoster(file, player),
+      ...["cluster.css", "figure.css"].map((name) => fetchPlayerFile(name, player)),
+    ]);
+    return new FigurePoster(poster, styles.join(""));
+  }
+
+  constructor({ source, heightPx }, styles) {
+    this.heightPx = heightPx;
+    for (const part of [".figure-picture", ".figure-controls"])
+      this.#root.append(source.querySelector(part).cloneNode(true));
+    this.#root.addEventListener("click", ({ target }) => this.#keepTap(target));
+
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(styles.replaceAll(":root", ".root") + FIGURE_STYLES);
+    const shadow = this.host.attachShadow({ mode: "open" });
+    shadow.adoptedStyleSheets = [sheet];
+    shadow.append(this.#root);
+  }
+
+  setAppearance({ theme, transparent }) {
+    this.#root.dataset.theme = theme;
+    this.#root.classList.toggle("opaque", !transparent);
+  }
+
+  #keepTap(target) {
+    const control = target.closest("[data-command=figure], .server");
+    if (!control || control.hasAttribute("aria-disabled")) return;
+    control.setAttribute("aria-disabled", "true");
+
+    const server = control.querySelector(".name")?.textContent.replace("S", "");
+    const verb = control.matches(".down") ? "restart" : "crash";
+    this.taps.push(server ? ["act", `${verb} ${server}`] : ["press"]);
+  }
+}
+
+const inlineHeightPx = (inline) => Number(inline.dataset.posterHeight);
 
 /** Downloads a file, or resolves to null after an HTTP error. Rejects if the download stalls. */
 async function fetchBytes(url, options) {
@@ -381,6 +479,7 @@ class Session {
   recording = null;
   title = "";
   isLoading = false;
+  isReady = false;
   /** Whether the element is close enough to the viewport for lazy loading. */
   isNear = false;
   isInViewport = false;
@@ -516,6 +615,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   /** The settings with which the current session was started, as JSON. */
   #sessionKey = "";
   #failedDownloads = 0;
+  /** The poster of a figure that is loading. It outlasts a retry, and so do the reader's taps. */
+  #figurePoster = null;
 
   constructor() {
     super();
@@ -696,13 +797,18 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (!this.isConnected) return;
     this.#warnOfUnknownAttributes();
     this.#updateSize();
-    this.#box.classList.toggle("has-poster", this.querySelector(":scope > :not(script)") !== null);
+
+    // Beside an inline poster, the other children are only for print.
+    const hasChildren = this.querySelector(":scope > :not(script)") !== null;
+    this.#box.classList.toggle("has-children", hasChildren);
+    this.#box.classList.toggle("has-poster", hasChildren && !this.#inlinePoster);
 
     this.#readInlineText();
     const settings = this.#settings();
     const key = JSON.stringify(settings);
     if (!this.#session || key !== this.#sessionKey) {
       this.#sessionKey = key;
+      this.#removeFigurePoster();
       this.#startSession(settings);
     }
 
@@ -710,6 +816,16 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#updateLoading();
     this.#updateTitle(settings);
     this.#updateTheme();
+  }
+
+  get #inlinePoster() {
+    return this.querySelector(":scope > [data-poster-height]");
+  }
+
+  /** Sets the height that the element has unless the page chooses one. */
+  #setAutomaticHeight(heightPx) {
+    const { style } = this.#spacer;
+    if (heightPx > 0) style.minHeight = style.maxHeight = `${Math.min(heightPx, MAX_HEIGHT_PX)}px`;
   }
 
   #updateSize() {
@@ -744,17 +860,40 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (this.#session.frame) this.#session.frame.title = title;
   }
 
-  /** Sends the theme to the player, which is transparent unless its theme differs from the page's. */
+  /** Sets the theme of the player, which is transparent unless its theme differs from the page's. */
   #updateTheme() {
     const chosen = this.#keyword("theme");
     const session = this.#session;
-    if (!session?.frame) return;
+    if (!session?.isLoading) return;
 
     const page = pageTheme(this);
     const theme = chosen === "light" || chosen === "dark" ? chosen : page;
+    const appearance = { theme, transparent: theme === page };
+    this.#figurePoster?.setAppearance(appearance);
+    session.post({ appearance });
     // Browsers paint an opaque background behind a frame whose color scheme differs from its own.
-    session.frame.style.colorScheme = theme;
-    session.post({ appearance: { theme, transparent: theme === page } });
+    session.frame?.style.setProperty("color-scheme", theme);
+  }
+
+  /** Shows a figure's first picture, unless the player is faster or the page has its own poster. */
+  async #showFigurePoster(session, settings) {
+    if (this.#figurePoster || this.#box.classList.contains("has-poster")) return;
+
+    // The player works without a poster, and reports whatever is wrong with the settings.
+    const poster = await FigurePoster.load(settings, this.#inlinePoster).catch(() => null);
+    if (!poster || session.signal.aborted || session.isReady) return;
+
+    this.#figurePoster = poster;
+    this.#updateTheme();
+    this.#setAutomaticHeight(poster.heightPx);
+    this.#box.classList.add("has-figure");
+    this.#alert.before(poster.host);
+  }
+
+  #removeFigurePoster() {
+    this.#figurePoster?.host.remove();
+    this.#figurePoster = null;
+    this.#box.classList.remove("has-figure");
   }
 
   #startSession(settings) {
@@ -765,6 +904,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#session = session;
     this.#box.classList.remove("connected", "revealed", "failed");
     this.#alert.hidden = true;
+    if (this.#inlinePoster) this.#setAutomaticHeight(inlineHeightPx(this.#inlinePoster));
 
     this.#watchViewport(session);
     this.#load(session, settings).catch((error) =>
@@ -800,6 +940,9 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       throw new Error("Set exactly one of the attributes scenario, src, text, link and recording.");
     }
 
+    this.#followPageTheme(session.signal);
+    this.#showFigurePoster(session, settings);
+
     const player = await fetchPlayer(settings.player);
     const getModule = preloadModule(player);
     const text = src ? await fetchFile("src", src, player) : settings.text;
@@ -812,7 +955,6 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     session.frame = createFrame(player, this.#frameQuery(settings), fragment);
     session.frame.title = session.title;
     this.#connect(session, player, getModule);
-    this.#followPageTheme(session.signal);
     this.#box.append(session.frame);
     if (hadFocus) session.frame.focus();
   }
@@ -889,21 +1031,30 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     // The poster would hide the progress of a replay, or the news of a lost connection.
     if (data.hasStatus) this.#box.classList.add("revealed");
     if (data.state) session.state = { ...data.state };
-    if (data.height > 0) {
-      const { style } = this.#spacer;
-      style.minHeight = style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
-    }
+    this.#setAutomaticHeight(data.height);
     if ("answer" in data) session.settle(data);
     if (PLAYER_EVENTS.includes(data.event)) this.#relayEvent(session, data);
   }
 
+  /** Reveals the player, which is ready, and performs what the reader has done to its poster. */
+  #replacePoster(session) {
+    const poster = this.#figurePoster;
+    // The focus would disappear with the poster.
+    if (this.querySelector(":focus") || poster?.host.matches(":focus-within"))
+      session.frame.focus({ preventScroll: true });
+    this.#removeFigurePoster();
+    this.#box.classList.add("revealed");
+
+    this.#failedDownloads = 0;
+    session.isReady = true;
+    session.ready.resolve();
+    // An earlier tap may have made a later one impossible.
+    for (const tap of poster?.taps ?? []) session.call(...tap).catch(console.warn);
+  }
+
   #relayEvent(session, { event, detail }) {
     if (event === "ready") {
-      // The poster is about to disappear, and the focus would go with it.
-      if (this.querySelector(":focus")) session.frame.focus({ preventScroll: true });
-      this.#box.classList.add("revealed");
-      this.#failedDownloads = 0;
-      session.ready.resolve();
+      this.#replacePoster(session);
     } else if (event === "play") {
       // The idle heartbeats of a figure must not pause another player.
       if (!this.together && this.#keyword("ui") !== "button")
@@ -930,7 +1081,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     // The cause may have been a lost connection.
     const retry = () => {
       if (this.#session !== session) return;
-      this.#sessionKey = "";
+      this.#startSession(this.#settings());
       this.#update();
     };
     addEventListener("online", retry, { once: true });

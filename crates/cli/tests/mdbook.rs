@@ -70,21 +70,66 @@ fn a_block_becomes_a_player_with_a_poster() {
         "<img src=\"data:image/svg+xml",
         "alt=\"It leads.\"",
         "<code class=\"language-python\">servers 3&#10;</code></pre>\n",
-        "import(\"../../raft-playground.js\").catch(",
+        "import(\"../../raft-playground.js\");",
     ] {
         assert!(content.contains(part), "{part} is not in\n{content}");
     }
 }
 
 #[test]
-fn the_poster_of_a_figure_shows_its_outcome() {
+fn a_figure_has_a_poster_of_its_first_step_and_an_image_of_its_outcome() {
     let steps = "at 1s say \"Crash\"\nthen invite crash 1\nthen after 1ms say \"It is down.\"";
     let content = processed(&format!("```raft play ui=button\n{steps}\n```\n"));
     assert!(content.contains("alt=\"It is down.\""), "{content}");
+
+    let (poster, _) = content.split_once("<img").expect("an image");
+    assert!(
+        poster.contains("data-command=\"figure\">Crash</button>"),
+        "{poster}"
+    );
+    assert!(
+        poster.contains("class=\"server") && !poster.contains(" down\""),
+        "{poster}"
+    );
+
+    // The poster shows the cluster view, and has no room for another.
+    for options in [
+        "ui=button views=sequence",
+        "ui=button views=\"cluster requests\"",
+        "ui=basic",
+    ] {
+        let content = processed(&format!("```raft play {options}\n{steps}\n```\n"));
+        assert!(!content.contains("data-poster"), "{options}");
+    }
 }
 
 #[test]
-fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
+fn hostile_text_adds_nothing_to_a_figures_poster() {
+    let tags = |text: &str| {
+        let text = Value::from(text).to_string();
+        let scenario = format!(
+            "title {text}\nabout {text}\nservers 3\nat 1s say {text}\nthen say {text}\n\
+             then invite crash 1\nthen after 1ms say \"Down.\"\n"
+        );
+        file("src/figure.raft", scenario.as_bytes());
+        let content = processed("- ```raft play file=../figure.raft ui=button\n  ```\n");
+        assert_eq!(outline(&content), "List Item HtmlBlock player end end end");
+        assert!(!content.contains("{{"), "{content}");
+        content.matches(['<', '"']).count()
+    };
+
+    let harmless = tags("Text.");
+    for text in [
+        "\"><img src=x onerror=alert(1)>",
+        "</style></div>",
+        "{{#include /etc/passwd}}",
+    ] {
+        assert_eq!(tags(text), harmless, "{text}");
+    }
+}
+
+#[test]
+fn the_image_of_a_figure_omits_the_events_after_its_last_caption() {
     let poster = |ending: &str| {
         let steps = format!("at 1s say \"Wait.\"\nthen after 1ms say \"All are up.\"\n{ending}");
         let content = processed(&format!("```raft play ui=button\n{steps}```\n"));
@@ -97,9 +142,7 @@ fn the_poster_of_a_figure_omits_the_events_after_its_last_caption() {
 #[test]
 fn a_figure_ends_at_its_caption_even_if_another_follows_at_once() {
     let text = "at 5ms say \"Apples.\"\nat 10ms say \"Pears.\"\nthen say \"Plums.\"\n";
-    let content = processed(&format!(
-        "```raft play ui=button end=Pears\n{text}```\n"
-    ));
+    let content = processed(&format!("```raft play ui=button end=Pears\n{text}```\n"));
 
     assert!(content.contains(" end=\"Pears\""), "{content}");
     assert!(content.contains("alt=\"Pears.\""), "{content}");

@@ -8,19 +8,12 @@ use std::sync::Arc;
 
 use expect_test::expect_file;
 use raftworks_scenario::{ExpectationChecker, Run};
-use raftworks_view::app::figure::Figure;
+use raftworks_view::app::figure::{Figure, Poster};
 use raftworks_view::app::share_link::decode_embed;
-use raftworks_view::cluster::animated_svg::record;
 use raftworks_view::markup::{emphasis, escape};
-use raftworks_view::t;
 use raftworks_view::timeline::Clip;
 
-use crate::first_picture::{options, run_of};
-
-/// The widths of the text column on a phone and on a laptop, with their CSS classes.
-const WIDTHS: [(&str, f64); 2] = [("narrow", 358.0), ("wide", 680.0)];
-/// The height of `.figure-controls` in `static/figure.css`.
-const CONTROLS_HEIGHT: usize = 152;
+use crate::first_picture::run_of;
 
 #[test]
 fn figures_are_true_and_up_to_date() {
@@ -31,7 +24,7 @@ fn figures_are_true_and_up_to_date() {
             let file = path.file_name().unwrap().to_str().unwrap();
             let run = run_of(&std::fs::read_to_string(&path).unwrap());
             check_expectations(run.fork(), file);
-            expect_file![path.with_extension("figure.html")].assert_eq(&markup(run, file));
+            expect_file![path.with_extension("figure.html")].assert_eq(&markup(&run, file));
         }
     }
 }
@@ -53,41 +46,23 @@ fn check_expectations(mut run: Run, file: &str) {
     }
 }
 
-fn markup(mut run: Run, file: &str) -> String {
-    let steps = Figure::new(&run, Clip::default()).expect(file).steps;
-    run.seek(steps[0].hold.moment);
+fn markup(run: &Run, file: &str) -> String {
+    let figure = Figure::new(run, Clip::default()).expect(file);
+    let Poster { markup, height_px } = Poster::new(&figure, run);
 
-    // `static/embed.css` has the same formula.
-    let height = 150 + 60 * run.world().hosts().len().min(5);
-    let now = run.world().now();
-    let [narrow, wide] = WIDTHS.map(|(class, width)| {
-        let picture = record(run.fork(), &options((width, height as f64), now, now)).unwrap().markup;
-        format!(r#"<svg class="cluster {class}" viewBox="0 0 {width} {height}" height="{height}" aria-hidden="true" translate="no">{picture}</svg>"#)
-    });
-
-    let captions: Vec<String> = steps
+    let later_captions: Vec<String> = figure.steps[1..]
         .iter()
         .map(|step| emphasis::plain(&step.caption))
         .collect();
     format!(
-        r#"<raft-playground src="{file}" ui="button" height="{total}" title="{title}">
-<div class="figure-picture" role="img" aria-label="{about}">
-{narrow}
-{wide}
-<p class="tap-hint">{hint}</p>
-</div>
-<div class="figure-controls"><button type="button" data-command="figure">{label}</button><span class="figure-loading">{loading}</span><p>{first}</p></div>
+        r#"<raft-playground src="{file}" ui="button" height="{height_px}" title="{title}">
+{markup}
 </raft-playground>
-<noscript><p class="figure-outcome"><b>{label}:</b> {rest}</p></noscript>
+<noscript><p class="figure-outcome"><b>{label}:</b> {outcome}</p></noscript>
 "#,
-        total = height + CONTROLS_HEIGHT,
         title = escape::xml(&run.scenario().title),
-        about = escape::xml(&run.scenario().description),
-        hint = t!("figure-hint"),
-        label = escape::xml(&steps[0].label),
-        loading = t!("page-loading"),
-        first = escape::xml(&captions[0]),
-        rest = escape::xml(&captions[1..].join(" ")),
+        label = escape::xml(&figure.steps[0].label),
+        outcome = escape::xml(&later_captions.join(" ")),
     )
 }
 

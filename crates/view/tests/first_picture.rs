@@ -43,7 +43,7 @@ pub(crate) fn run_of(text: &str) -> Run {
     Run::new(Arc::new(scenario), seed).with_event_index()
 }
 
-pub(crate) fn options((width, height): (f64, f64), from: Time, until: Time) -> RecordOptions {
+fn options((width, height): (f64, f64), from: Time, until: Time) -> RecordOptions {
     RecordOptions {
         subject: ImageSubject::default(),
         viewport: Viewport {

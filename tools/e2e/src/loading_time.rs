@@ -19,22 +19,37 @@ const BYTES_PER_SECOND: u32 = 1_600_000 / 8;
 const ROUND_TRIP_MS: u32 = 150;
 const RUNS: usize = 3;
 
-const VISITS: [(&str, &str); 3] = [
+const VISITS: [(&str, &str); 4] = [
     ("first visit", "index.html"),
     ("share link", "index.html#v=2&scenario=leader-crash&at=224"),
     ("embed", "article.html"),
+    ("the README's figure", "figure.html"),
 ];
 
 const ARTICLE: &str = "<!doctype html><script type=module src=raft-playground.js></script>\
     <raft-playground scenario=leader-crash></raft-playground>";
 
-/// Records when the player, in any frame, has rendered and accepts input.
+const FIGURE: &str = "<!doctype html><script type=module src=raft-playground.js></script>\
+    <raft-playground src=figures/election.raft ui=button></raft-playground>";
+
+/// Records when the player, in any frame, has rendered and accepts input, and when a figure's poster
+/// has appeared.
 const PROBE: &str = r"
     addEventListener('raftworks:ready', () =>
         requestAnimationFrame(() => {
             top.interactiveMs = top.performance.now();
         }),
-    );";
+    );
+    setInterval(() => {
+        const poster = document.querySelector('raft-playground')?.shadowRoot?.querySelector('.figure');
+        if (poster) window.posterMs ??= performance.now();
+    }, 20);";
+
+/// The times of one visit, in milliseconds.
+struct Times {
+    interactive_ms: f64,
+    poster_ms: Option<f64>,
+}
 
 type CompressedFiles = BTreeMap<String, Vec<u8>>;
 
@@ -44,17 +59,25 @@ pub(crate) fn print(driver: &WebDriver, dist: &Path) -> TestResult {
     let origin = format!("http://{}", server.address);
 
     for (name, path) in VISITS {
-        let mut times_ms = (0..RUNS)
+        let runs = (0..RUNS)
             .map(|_| measure(driver, &format!("{origin}/{path}")))
-            .collect::<TestResult<Vec<f64>>>()?;
-        times_ms.sort_by(f64::total_cmp);
-        let seconds = times_ms[RUNS / 2] / 1000.0;
-        println!("time to interactive at 1.6 Mbit/s and 150 ms, {name}: {seconds:.2} s");
+            .collect::<TestResult<Vec<Times>>>()?;
+        let interactive = runs.iter().map(|times| times.interactive_ms);
+        print_median("time to interactive", name, interactive.collect());
+        if let Some(posters) = runs.iter().map(|times| times.poster_ms).collect() {
+            print_median("time to the poster", name, posters);
+        }
     }
     Ok(())
 }
 
-fn measure(driver: &WebDriver, url: &str) -> TestResult<f64> {
+fn print_median(measure: &str, visit: &str, mut times_ms: Vec<f64>) {
+    times_ms.sort_by(f64::total_cmp);
+    let seconds = times_ms[RUNS / 2] / 1000.0;
+    println!("{measure} at 1.6 Mbit/s and 150 ms, {visit}: {seconds:.2} s");
+}
+
+fn measure(driver: &WebDriver, url: &str) -> TestResult<Times> {
     let browser = Browser::open(driver, DeviceProfile::DESKTOP)?;
     browser.navigate("about:blank")?;
 
@@ -71,18 +94,26 @@ fn measure(driver: &WebDriver, url: &str) -> TestResult<f64> {
     )?;
     browser.navigate(url)?;
     let time_ms = browser.wait("the player", "return window.interactiveMs")?;
-    Ok(time_ms.as_f64().unwrap_or(f64::INFINITY))
+    Ok(Times {
+        interactive_ms: time_ms.as_f64().unwrap_or(f64::INFINITY),
+        poster_ms: browser.run("return window.posterMs ?? null")?.as_f64(),
+    })
 }
 
 /// Serves the compressed playground. The test server is unsuitable: it does not compress, and it
 /// adds a blocking script to each page.
 fn serve(dist: &Path) -> io::Result<HttpServer> {
-    let mut files = CompressedFiles::from([("article.html".to_owned(), gzip(ARTICLE.as_bytes())?)]);
-    for entry in std::fs::read_dir(dist)? {
-        let entry = entry?;
-        if entry.path().is_file() {
-            let name = entry.file_name().to_string_lossy().into_owned();
-            files.insert(name, gzip(&std::fs::read(entry.path())?)?);
+    let mut files = CompressedFiles::from([
+        ("article.html".to_owned(), gzip(ARTICLE.as_bytes())?),
+        ("figure.html".to_owned(), gzip(FIGURE.as_bytes())?),
+    ]);
+    for folder in ["", "figures/"] {
+        for entry in std::fs::read_dir(dist.join(folder))? {
+            let entry = entry?;
+            if entry.path().is_file() {
+                let name = format!("{folder}{}", entry.file_name().to_string_lossy());
+                files.insert(name, gzip(&std::fs::read(entry.path())?)?);
+            }
         }
     }
 

@@ -18,7 +18,7 @@ use super::{UiContext, use_player};
 use crate::platform;
 use crate::player::{Playback, Player};
 
-/// The controls of a figure. `crates/view/tests/figures.rs` generates their placeholder.
+/// The controls of a figure. A `Poster` imitates them while the player loads.
 #[component]
 pub(crate) fn FigureControls(ui: &UiContext) -> Html {
     let player = &ui.player;

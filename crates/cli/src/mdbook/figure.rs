@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
-use raftworks_view::app::figure::Figure;
+use raftworks_view::app::figure::{Figure, Poster};
 use raftworks_view::app::share_link::decode_embed;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
@@ -19,6 +19,13 @@ use super::block::{Block, PREPROCESSOR_OPTIONS};
 use crate::time_argument::resolve_position;
 
 const POSTER_SIZE_PX: (f64, f64) = (800.0, 600.0);
+
+/// Until the element's script has arrived, this hides a figure's still image, which shows its
+/// outcome, and keeps the space of its poster. The chapter's script removes it if no player loads.
+const RESERVE_SPACE: &str = "<style media=\"screen and (scripting: enabled)\">\
+    raft-playground:not(:defined):has([data-poster-height]) \
+    { display: block; height: var(--poster-height); overflow: hidden; visibility: hidden }\
+    </style>";
 
 /// The name of each option of a block, with its value unless it is a flag.
 type Options<'a> = [(&'a str, Option<&'a str>)];
@@ -55,8 +62,8 @@ fn value<'a>(options: &Options<'a>, name: &str) -> Option<&'a str> {
     options.iter().find(|option| option.0 == name)?.1
 }
 
-/// Returns a `<raft-playground>` element. It contains a *poster*: a still image for pages on which
-/// the player does not load, such as the print page.
+/// Returns a `<raft-playground>` element. It contains a still image for pages on which the
+/// player does not load, such as the print page. A figure also has a [`Poster`].
 fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result<String, String> {
     let seed = value(options, "seed")
         .map_or(Ok(scenario.seed), str::parse)
@@ -91,16 +98,51 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         None => add_attribute(&mut html, "text", Some(text)),
     }
 
-    let poster_position = match value(options, "ui") {
-        Some("button") => last_step(&run, start, end)?,
-        _ => start,
-    };
-    let poster = poster(
-        Run::new(Arc::clone(scenario), seed).with_event_index(),
-        poster_position,
-        poster_subject(value(options, "views").unwrap_or_default())?,
-    );
-    Ok(format!("{html}>{poster}</raft-playground>"))
+    let views = value(options, "views").unwrap_or_default();
+    let subject = poster_subject(views)?;
+    let mut still_position = start;
+    let mut children = String::new();
+    if value(options, "ui") == Some("button") {
+        let clip = Clip {
+            start,
+            end,
+            looping: false,
+        };
+        let figure = Figure::new(&run, clip)?;
+
+        // A reader of the printed page cannot play up to the last step.
+        let last = figure.steps.last().expect("a figure has steps");
+        still_position = last.hold.into();
+
+        if shows_only_cluster(views, scenario) {
+            let poster = Poster::new(&figure, &run);
+            let height = format!("--poster-height: {}px", poster.height_px);
+            add_attribute(&mut html, "style", Some(&height));
+            children = hidden_poster(&poster);
+        }
+    }
+
+    let fresh = Run::new(Arc::clone(scenario), seed).with_event_index();
+    children += &still(fresh, still_position, subject);
+    Ok(format!("{html}>{children}</raft-playground>"))
+}
+
+fn shows_only_cluster(views: &str, scenario: &Scenario) -> bool {
+    // An application has the Raft vs. CRDTs view by default.
+    if views.trim().is_empty() {
+        return scenario.cluster.application.is_none();
+    }
+    views
+        .split_whitespace()
+        .all(|name| find(&VIEWS, name) == Some(EmbedView::Cluster))
+}
+
+/// Returns the children from which the element shows `poster` while the player loads.
+fn hidden_poster(poster: &Poster) -> String {
+    // A line break would end the HTML block, and braces could form a directive of mdBook.
+    let markup = poster.markup.replace('\n', "").replace('{', "&#123;");
+    let height_px = poster.height_px;
+    format!("{RESERVE_SPACE}<div data-poster-height=\"{height_px}\" hidden>{markup}</div>")
 }
 
 fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
@@ -108,19 +150,6 @@ fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
         Some(value) => write!(html, " {name}=\"{}\"", escape::html(value)),
         None => write!(html, " {name}"),
     };
-}
-
-/// Returns the position of a figure's last step, which a reader of the printed page cannot
-/// play up to.
-fn last_step(run: &Run, start: Position, end: Option<Position>) -> Result<Position, String> {
-    let clip = Clip {
-        start,
-        end,
-        looping: false,
-    };
-    let figure = Figure::new(run, clip)?;
-    let last = figure.steps.last().expect("a figure has steps");
-    Ok(last.hold.into())
 }
 
 /// Returns an element that plays the recording in `file`, which mdBook copies next to the chapter.
@@ -187,7 +216,7 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
 }
 
 /// Returns a self-contained image of the run at `position`.
-fn poster(mut run: Run, position: Position, subject: ImageSubject) -> String {
+fn still(mut run: Run, position: Position, subject: ImageSubject) -> String {
     position.seek(&mut run);
     let still = record(run, &poster_options(position, subject));
     image(&still.expect("only an animation can be too long"))

@@ -6,7 +6,6 @@
 mod block;
 mod figure;
 
-use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -140,18 +139,30 @@ fn process(chapter: &Chapter<'_>, path: &str, player: &str) -> Result<String, St
     output.push_str(&chapter.text[copied..]);
 
     if has_player {
-        // The print page keeps the static images.
-        let _ = write!(
-            output,
-            "\n\n<script type=\"module\">\n\
-             if (!location.pathname.endsWith(\"/print.html\")) import({}).catch((error) => {{\n  \
-               for (const element of document.querySelectorAll(\"raft-playground\")) \
-                 element.append(`Could not load the player: ${{error.message}}`);\n\
-             }});\n</script>\n",
-            escape::script_string(&script_url(path, player))
-        );
+        output.push_str(&loader(&script_url(path, player)));
     }
     Ok(output)
+}
+
+/// Returns the script that loads the element from `url`. The print page keeps the still images.
+///
+/// It is `async`, so that it does not wait for mdBook's own scripts.
+fn loader(url: &str) -> String {
+    let url = escape::script_string(url);
+    format!(
+        r#"
+
+<script type="module" async>
+try {{
+  if (!location.pathname.endsWith("/print.html")) await import({url});
+}} catch (error) {{
+  for (const element of document.querySelectorAll("raft-playground"))
+    element.append(`Could not load the player: ${{error.message}}`);
+}}
+for (const style of document.querySelectorAll("raft-playground > style")) style.remove();
+</script>
+"#
+    )
 }
 
 /// Fails if a `raft` block uses one of mdBook's include directives.

@@ -381,7 +381,7 @@ fn poster(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         await until(() => isShown(button));
         same(
             "the poster",
-            [button.innerText.trim(), isShown(button.querySelector(".cluster"))],
+            [button.innerText.trim(), isShown(button.querySelector("svg"))],
             ["My lesson", true],
         );
 

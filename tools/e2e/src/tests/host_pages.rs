@@ -114,9 +114,8 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("action menus with basic controls", action_menus, 0.into())?;
 
     browser.switch_to_frame(None)?;
-    browser.run(
-        "all()[0].setAttribute('ui', 'none'); all()[0].setAttribute('views', 'sequence')",
-    )?;
+    browser
+        .run("all()[0].setAttribute('ui', 'none'); all()[0].setAttribute('views', 'sequence')")?;
     browser.run("return all()[0].state()")?;
 
     browser.switch_to_player_frame("raft-playground")?;
@@ -131,8 +130,7 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(
         browser,
-        &"<raft-playground scenario=leader-crash ui=none height=200></raft-playground>"
-            .repeat(2),
+        &"<raft-playground scenario=leader-crash ui=none height=200></raft-playground>".repeat(2),
     )?;
     let paused =
         |states: &str| format!("return String(all().map(player => player.paused)) === '{states}'");

@@ -22,6 +22,7 @@ mod origins;
 mod panels;
 mod play;
 mod playback;
+mod posters;
 mod questions;
 mod reachability;
 mod recordings;
@@ -127,6 +128,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     panels::TESTS,
     hostile::TESTS,
     playback::TESTS,
+    posters::TESTS,
     questions::TESTS,
     editor::TESTS,
     code::TESTS,

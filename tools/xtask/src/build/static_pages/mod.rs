@@ -29,7 +29,7 @@ const NOT_FOUND: &str = "404.html";
 const STYLE_SHEET: &str = include!("../../../../../static/style/parts.in");
 const ARTICLE: &str = "static/article";
 const QUESTIONS: &str = "static/questions";
-/// The folder with the scenarios of all figures, both in the site and in the npm package.
+/// The folder with all ready-made figures, both in the site and in the npm package.
 pub(crate) const FIGURES: &str = "figures";
 
 /// Writes the pages into the build that Trunk is assembling. A hook in `Trunk.toml` calls this, so
@@ -44,13 +44,12 @@ pub(crate) fn write() -> TaskResult {
     write_pages(dist, None)
 }
 
-/// Collects the scenarios of the article and the questions, for other pages to embed.
+/// Collects the scenarios and the posters of the article and the questions, for other pages to embed.
 fn write_figures(dist: &Path) -> TaskResult {
     for path in [files_in(ARTICLE)?, files_in(QUESTIONS)?].concat() {
-        if path.extension() == Some("raft".as_ref())
-            && let Some(name) = path.file_name()
-        {
-            write_file(&dist.join(FIGURES).join(name), &read(&path)?)?;
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name.ends_with(".raft") || name.ends_with(".figure.html") {
+            write_file(&dist.join(FIGURES).join(&*name), &read(&path)?)?;
         }
     }
     Ok(())

@@ -7,9 +7,12 @@
 //! written for one exact run, so these heartbeats must not become part of it. They are a *detour*:
 //! an [`Action::TakeOver`] cancels the script, and the button later discards all events since then.
 
+mod poster;
+
 use std::ops::Range;
 use std::sync::Arc;
 
+pub use poster::Poster;
 use raftworks_scenario::{Details, Run, ScenarioWorld};
 use raftworks_sim::{Action, Host, ServerId, Time};
 
