@@ -69,6 +69,22 @@ async fn a_linked_run_wins_and_undo_leads_back() {
 }
 
 #[wasm_bindgen_test]
+async fn undo_leads_back_through_a_challenge_after_other_pages() {
+    let page = own_run().await;
+    let digest = page.digest();
+    page.navigate("#v=2&scenario=leader-crash").await;
+    page.navigate("#v=2&scenario=challenge-two-leaders").await;
+    page.click_server(1).await;
+    page.click("Isolate").await;
+
+    page.visit("#tab=explore").await;
+    page.visit("#tab=explore").await;
+    // The move, the challenge and the scenario.
+    page.type_text("uuu").await;
+    assert_eq!(page.digest(), digest);
+}
+
+#[wasm_bindgen_test]
 async fn a_long_run_is_replayed_only_in_explore_and_in_slices() {
     let page = Page::scenario("servers 5\nclient pause 1ms\n").await;
     page.skip(20_000).await;

@@ -11,7 +11,7 @@ use super::{Origin, Player, Position};
 use crate::platform::{self, BRANCHES_KEY, EXPLORE_KEY, REDO_KEY};
 
 impl Player {
-    /// Saves Explore's run, its branches and its redo stack.
+    /// Saves Explore's run, its branches, its redo stack and the runs that it has replaced.
     pub fn save_session(&self) {
         self.in_explore(|explore| {
             // The user has not entered Explore on this page, so the storage is still up to date.
@@ -24,17 +24,18 @@ impl Player {
             } else {
                 ""
             };
-            let run = [play, &explore.fragment()].concat();
-            platform::store_for_session(EXPLORE_KEY, Some(&run));
+            let mut runs: Vec<String> = explore.earlier_fragments().collect();
+            runs.push([play, &explore.fragment()].concat());
+            platform::store_for_session(EXPLORE_KEY, Some(&runs.join("\n")));
             platform::store_for_session(BRANCHES_KEY, explore.save_branches().as_deref());
             platform::store_for_session(REDO_KEY, explore.save_redo_stack().as_deref());
         });
     }
 
-    /// Loads the saved run into Explore, without simulating any of it.
+    /// Loads the saved runs into Explore, without simulating any of them.
     pub fn load_session(&self) {
-        if let Some(fragment) = platform::load_for_session(EXPLORE_KEY) {
-            self.in_explore(|explore| explore.load_unplayed(&fragment));
+        for fragment in saved_runs().lines() {
+            self.in_explore(|explore| explore.open_unplayed(fragment));
         }
     }
 
@@ -43,8 +44,10 @@ impl Player {
         let Some(link) = self.update(|playback| playback.unplayed_link.take()) else {
             return;
         };
-        let was_playing = platform::load_for_session(EXPLORE_KEY)
-            .is_some_and(|fragment| share_link::requests_autoplay(&fragment));
+        let was_playing = saved_runs()
+            .lines()
+            .last()
+            .is_some_and(share_link::requests_autoplay);
 
         self.restore_history();
         self.replay_to(
@@ -69,4 +72,9 @@ impl Player {
             }
         });
     }
+}
+
+/// Returns the fragments of the saved runs, one per line. The current run is the last.
+fn saved_runs() -> String {
+    platform::load_for_session(EXPLORE_KEY).unwrap_or_default()
 }

@@ -205,7 +205,7 @@ mod tests {
     fn a_restored_run_keeps_its_time_between_events() {
         let (player, reloaded) = (player(), Player::new());
         let fragment = link(&player);
-        reloaded.update(|playback| playback.load_unplayed(&fragment));
+        reloaded.update(|playback| playback.open_unplayed(&fragment));
         assert_eq!(reloaded.with(|run, _| run.frontier()), 0);
 
         reloaded.resume_session();
@@ -217,7 +217,7 @@ mod tests {
     fn undo_leads_back_to_a_restored_run_that_was_never_shown() {
         let (player, reloaded) = (player(), Player::new());
         player.act(parse_action("crash 1").unwrap());
-        reloaded.update(|playback| playback.load_unplayed(&link(&player)));
+        reloaded.update(|playback| playback.open_unplayed(&link(&player)));
 
         reloaded.open_text("servers 7").unwrap();
         reloaded.update(Playback::undo);

@@ -15,17 +15,6 @@ impl Playback {
         share_link::encode(&link)
     }
 
-    /// Loads the run of a [`Playback::fragment`] before its first event, and remembers the position
-    /// that the fragment names. An invalid fragment is ignored.
-    pub(in crate::player) fn load_unplayed(&mut self, fragment: &str) {
-        if let Ok(link) = share_link::decode(fragment)
-            && let Ok(run) = link.unplayed_run()
-        {
-            self.load(SavedRun::new(run, link.source.clone()));
-            self.unplayed_link = Some(link);
-        }
-    }
-
     /// Returns whether the playhead is where a link put it, exactly at the time of a caption.
     pub fn is_at_linked_caption(&self) -> bool {
         let caption_time = self.run.world().caption().map(|caption| caption.time);

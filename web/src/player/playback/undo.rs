@@ -10,6 +10,7 @@ use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::ShareLink;
+use raftworks_view::describe::is_reverse;
 use raftworks_view::t;
 
 use super::{Origin, Playback, Position};
@@ -38,9 +39,9 @@ struct ReplacedRun {
     saved: SavedRun,
     tree: BranchTree<SavedRun>,
     inherited: Vec<RunAction>,
-    /// The playhead. A run from session storage may not have been replayed this far.
-    moment: u64,
     time_us: u64,
+    /// The position to which a run from session storage has yet to be replayed.
+    unplayed_link: Option<ShareLink>,
 }
 
 impl Playback {
@@ -198,17 +199,13 @@ impl Playback {
     }
 
     fn to_replaced_run(&self, step: HistoryStep) -> ReplacedRun {
-        let (moment, time_us) = match &self.unplayed_link {
-            Some(link) => (link.moment, link.time_us),
-            None => (self.run.moment(), self.pacer.now().0),
-        };
         ReplacedRun {
             step,
             saved: self.to_saved_run(),
             tree: self.tree.clone(),
             inherited: self.history.inherited.clone(),
-            moment,
-            time_us,
+            time_us: self.pacer.now().0,
+            unplayed_link: self.unplayed_link.clone(),
         }
     }
 
@@ -218,9 +215,46 @@ impl Playback {
         self.load(other.saved);
         self.tree = other.tree;
         self.history.inherited = other.inherited;
-        self.run.seek(other.moment);
-        self.jump_to(other.time_us);
+        match other.unplayed_link {
+            Some(link) => {
+                self.run.seek(link.moment);
+                self.jump_to(link.time_us);
+            }
+            None => self.jump_to(other.time_us),
+        }
         current
+    }
+
+    /// Returns the fragments of the runs that Undo returns to, the oldest first.
+    pub(in crate::player) fn earlier_fragments(&self) -> impl Iterator<Item = String> {
+        self.history.earlier.iter().map(|earlier| {
+            let SavedRun { run, source, .. } = &earlier.saved;
+            match &earlier.unplayed_link {
+                Some(link) => share_link::encode(link),
+                None => {
+                    share_link::encode(&ShareLink::from_run(run, source.clone(), earlier.time_us))
+                }
+            }
+        })
+    }
+
+    /// Opens the run of a [`Playback::fragment`] before its first event, and remembers the position
+    /// that the fragment names. An invalid fragment is ignored.
+    pub(in crate::player) fn open_unplayed(&mut self, fragment: &str) {
+        let Ok(link) = share_link::decode(fragment) else {
+            return;
+        };
+        let Ok(run) = link.unplayed_run() else {
+            return;
+        };
+
+        self.replace(
+            SavedRun::new(run, link.source.clone()),
+            Some(HistoryStep::Open),
+        );
+        // The actions are the user's own, so they can be undone one by one.
+        self.history.inherited.clear();
+        self.unplayed_link = Some(link);
     }
 
     /// Serializes the redo stack, so that it survives a page reload. Returns `None` if it is empty.
@@ -255,11 +289,12 @@ impl Playback {
 /// the next two actions to undo or redo, in the order of the run.
 ///
 /// [`Playback::act`] may insert `TakeOver` directly before the user's action, or `StopRetrying`
-/// directly after it. The two then form one step.
+/// directly after it. The two then form one step, and so do the two directions of a link.
 fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
     let is_one_step = pair.is_some_and(|[first, second]| {
         let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;
-        is_implied && first.number + 1 == second.number
+        (is_implied || is_reverse(&first.action, &second.action))
+            && first.number + 1 == second.number
     });
     if is_one_step { 2 } else { 1 }
 }
