@@ -55,10 +55,14 @@
     window.requestAnimationFrame = () => 0;
   };
 
+  // A navigation would not reload the page if only the fragment differs, and the reload would cancel
+  // it otherwise. An embed's URL holds its settings, so it stays as it is.
   const reloadAt = (link) => {
-    window.location.replace(link);
-    // The browser does not reload if only the fragment has changed.
-    window.location.reload();
+    const url = new URL(location.href);
+    url.hash = new URL(link, url).hash;
+    if (document.getElementById("app")?.dataset.mode === "page")
+      history.replaceState(null, "", url);
+    location.reload();
   };
 
   // The app saves Explore's run when the page unloads, and that run may have caused the crash. This
