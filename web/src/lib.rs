@@ -41,7 +41,7 @@ use player::{Playback, Player};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::figure::Figure;
 use raftworks_view::app::share_link::{self, EmbedSettings};
-use raftworks_view::app::state::{AppState, Tab, UiChange};
+use raftworks_view::app::state::{AppState, Tab};
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
@@ -144,7 +144,7 @@ async fn open_embed(player: &Player) -> Result<AppState, String> {
         embedding: Some(embedding),
         ..initial_state(Tab::Explore)
     };
-    Ok(state.with_change(&UiChange::ShowRun(player.run_kind())))
+    Ok(state.with_change(&player.show_run()))
 }
 
 /// Decodes the settings in an embed's URL. If `start` or `end` names a caption, finding it means

@@ -168,6 +168,23 @@ async fn a_result_is_spoken_once_where_the_caption_shows_it_too() {
 }
 
 #[wasm_bindgen_test]
+async fn running_to_the_next_change_does_not_repeat_the_status() {
+    let page = Page::open("#tab=explore").await;
+    page.api("pause()").await;
+    page.click("Write").await;
+    page.listen().await;
+
+    for _ in 0..3 {
+        run_to_next_change(&page).await;
+    }
+    let speech = page.listen().await;
+    assert!(
+        speech.contains("appends") && !speech.contains("is the leader"),
+        "{speech}"
+    );
+}
+
+#[wasm_bindgen_test]
 async fn a_steady_load_stays_quiet() {
     let page = Page::open("#tab=explore").await;
     page.click("Steady load").await;
@@ -252,6 +269,18 @@ async fn confirming_or_canceling_a_partition_returns_the_focus_to_its_button() {
             assert!(page.has_focus_on("[data-command=partition]"), "{button}");
         }
     }
+}
+
+#[wasm_bindgen_test]
+async fn on_a_phone_the_focus_leaves_a_menu_or_the_list_of_labs_for_the_top() {
+    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+    page.enter_on("[data-command=more-tools]").await;
+    page.enter_on("[data-command=load]").await;
+    assert!(page.has_focus_on("[data-command=more-tools]"));
+
+    page.click("Labs").await;
+    page.enter_on("[data-part=gallery] button").await;
+    assert!(page.has_focus_on("[data-command=lab-back]"));
 }
 
 #[wasm_bindgen_test]

@@ -26,6 +26,11 @@ pub(super) fn execute_command(
         return;
     }
 
+    // The playground follows a new run in the next frame, which must not undo this command.
+    if !state.is_embed() {
+        dispatcher.dispatch(player.show_run());
+    }
+
     match command {
         UiCommand::Act(actions) => act(player, state, dispatcher, actions),
         UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)

@@ -16,7 +16,9 @@ use crate::platform;
 const CONTROLS: [&str; 2] = [".pill", "button, a[href], summary, [tabindex='0']"];
 
 /// The containers that have a better successor than a nearby control, and the candidates for it.
-const SUCCESSORS: [(&str, &[&str]); 3] = [
+const SUCCESSORS: [(&str, &[&str]); 5] = [
+    ("[data-panel=more]", &["[data-command=more-tools]"]),
+    ("[data-part=gallery]", &["[data-command=lab-back]"]),
     ("[data-part=verbs]", &[".cluster .chosen[tabindex]"]),
     (
         "[data-part=sides]",
@@ -52,6 +54,10 @@ pub(crate) fn install(root: &Element) {
             clicked.0.take();
         }
     });
+
+    for name in ["keydown", "click"] {
+        platform::capture_events(name, |_| platform::confirm_focus());
+    }
 
     // This must not wait for another task: by then, Orca has started to read the page's title.
     let page = root.clone();

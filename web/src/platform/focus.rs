@@ -14,10 +14,15 @@ pub fn focus(element: &Element) {
 }
 
 /// Focuses `element` for want of a better place. [`has_focus_elsewhere`] ignores it, so that a
-/// component whose effects have yet to run can still take the focus.
+/// component whose effects have yet to run can still take the focus, until [`confirm_focus`].
 pub fn focus_provisionally(element: Element) {
     focus(&element);
     PROVISIONAL.set(Some(element));
+}
+
+/// Makes a provisional focus final, because the user has gone on from there.
+pub fn confirm_focus() {
+    PROVISIONAL.take();
 }
 
 fn active_element() -> Option<Element> {

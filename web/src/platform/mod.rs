@@ -25,9 +25,9 @@ pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
 pub use files::{read_file, save_text};
 pub use focus::{
-    blur_focused_button, close_menus, cycle_focus, focus, focus_provisionally, has_focus_elsewhere,
-    has_visible_focus, is_typing_ahead, is_visible, push_type_ahead, start_type_ahead,
-    take_type_ahead, value_unless_focused,
+    blur_focused_button, close_menus, confirm_focus, cycle_focus, focus, focus_provisionally,
+    has_focus_elsewhere, has_visible_focus, is_typing_ahead, is_visible, push_type_ahead,
+    start_type_ahead, take_type_ahead, value_unless_focused,
 };
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;

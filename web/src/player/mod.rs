@@ -30,7 +30,7 @@ pub use module_downloads::{Downloads, PendingDownload};
 pub use playback::{Answer, Origin, Playback, Position, StepPosition};
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, Time};
-use raftworks_view::app::state::RunKind;
+use raftworks_view::app::state::{RunKind, UiChange};
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
@@ -119,15 +119,16 @@ impl Player {
         self.with(|run, _| run.scenario().is_challenge())
     }
 
-    /// Returns the kind of the current run.
-    pub fn run_kind(&self) -> RunKind {
-        if self.shows_recording() {
+    /// Returns the change with which the UI state follows the player to the current run.
+    pub fn show_run(&self) -> UiChange {
+        let kind = if self.shows_recording() {
             RunKind::Recording
         } else if self.is_challenge() {
             RunKind::Challenge
         } else {
             RunKind::Ordinary
-        }
+        };
+        UiChange::ShowRun(self.read(Playback::run_id), kind)
     }
 
     /// Returns a number that changes whenever the event history is replaced or rewritten.

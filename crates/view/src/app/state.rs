@@ -227,6 +227,8 @@ pub struct AppState {
     pub embedding: Option<Embedding>,
     /// The kind of run that the player shows.
     pub run_kind: RunKind,
+    /// The ID of that run.
+    pub run_id: u64,
 }
 
 /// An update to the [`AppState`].
@@ -261,8 +263,9 @@ pub enum UiChange {
     ClosePanel,
     /// Shows the causes of the event with this number, or dismisses them.
     AskWhy(Option<u64>),
-    /// Follows the player to another run, by whatever route it was opened.
-    ShowRun(RunKind),
+    /// Follows the player to the run with this ID, by whatever route it was opened. Does nothing if
+    /// that run is shown already.
+    ShowRun(u64, RunKind),
     /// Toggles presentation mode.
     TogglePresentation,
     /// Dismisses the topmost dialog, panel, selection or mode, as the Escape key does.
@@ -340,7 +343,7 @@ impl AppState {
         // may hold their code, which must outlast any key press while the tab is being downloaded.
         let keeps_query = match change {
             UiChange::SwitchTab(_) | UiChange::SetLabState(_) => false,
-            UiChange::ShowRun(_) => true,
+            UiChange::ShowRun(..) => true,
             _ => self.tab == Tab::Build,
         };
         if !keeps_query {
@@ -391,7 +394,8 @@ impl AppState {
                 next.panel = None;
             }
             UiChange::AskWhy(event) => next.explained_event = event,
-            UiChange::ShowRun(kind) => next.show_run(kind),
+            UiChange::ShowRun(id, _) if id == self.run_id => {}
+            UiChange::ShowRun(id, kind) => next.show_run(id, kind),
             UiChange::TogglePresentation => next.is_presenting = !next.is_presenting,
             UiChange::Back => next.go_back(),
         }
@@ -424,9 +428,10 @@ impl AppState {
     ///
     /// A run looks as it does when a link opens it. The exception is a user who edits and restarts
     /// scenarios in Explore, and keeps the main view and the side panel that they have chosen.
-    fn show_run(&mut self, kind: RunKind) {
+    fn show_run(&mut self, id: u64, kind: RunKind) {
         let before = self.clone();
         self.reset_view();
+        self.run_id = id;
         self.run_kind = kind;
 
         let stays_in_sandbox = self.tab == Tab::Explore
@@ -569,7 +574,7 @@ mod tests {
         let state = after([
             UiChange::SwitchTab(Tab::Lab("failover")),
             UiChange::SetPendingLabQuery(Some("servers=5".into())),
-            UiChange::ShowRun(RunKind::Ordinary),
+            UiChange::ShowRun(1, RunKind::Ordinary),
         ]);
         assert_eq!(state.pending_lab_query.as_deref(), Some("servers=5"));
     }
@@ -582,7 +587,7 @@ mod tests {
                 UiChange::SetMainView(MainView::Sequence),
                 UiChange::ShowPanel(Panel::Events),
                 UiChange::Select(Selection::Server(ServerId(2))),
-                UiChange::ShowRun(kind),
+                UiChange::ShowRun(1, kind),
             ]);
             assert_eq!(state.selection, Selection::Nothing);
             (state.main_view, state.panel)

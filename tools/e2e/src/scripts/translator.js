@@ -9,6 +9,8 @@
 // "reuse" works as Firefox's does. It keeps a sentence's first text node, and drops the others.
 
 const UNTRANSLATED = "head, script, style, noscript, textarea, code, kbd";
+/** The announcer stays in English, and its text depends on the timing of earlier steps. */
+const UNREAD = "svg, [data-part=announcer]";
 const LABELS = ["aria-label", "title"];
 
 function translate(style, growth = 0) {
@@ -87,7 +89,7 @@ function readText(convert = (text) => text, root = document.body) {
   const nodes = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
   for (let node = nodes.nextNode(); node; node = nodes.nextNode()) {
     const parent = node.parentElement;
-    if (!node.data.trim() || !parent.checkVisibility() || parent.closest("svg")) continue;
+    if (!node.data.trim() || !parent.checkVisibility() || parent.closest(UNREAD)) continue;
 
     let block = parent;
     while (getComputedStyle(block).display === "inline") block = block.parentElement;

@@ -95,7 +95,7 @@ fn kept_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.type_text("/odd number")?;
     let is_found = "return document.querySelector('#found-0')?.innerText.includes('odd')";
     browser.wait("the answer in the search", is_found)?;
-    browser.press(&["Enter"])?;
+    browser.click("#found-0")?;
     browser.wait("the answer", "return document.title.includes('odd')")?;
     browser.click("header [href$=explore]")?;
     browser.wait_ready()?;

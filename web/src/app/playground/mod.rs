@@ -16,7 +16,7 @@ use crate::components::icons::{Icon, icon};
 use crate::components::menu::use_menu_dismissal;
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform;
-use crate::player::{Playback, UpdateRate};
+use crate::player::UpdateRate;
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::lazy::{Failures, Labs, Panels, use_dialogs, use_lazy};
 use crate::tabs::lazy_build;
@@ -166,16 +166,16 @@ fn use_follow_player_tab(ui: &UiContext) {
 /// menus, the search, the editor, Undo, the browser's history and the JavaScript API.
 #[hook]
 fn use_follow_run(ui: &UiContext) {
-    let shown = use_view_model(
+    let change = use_view_model(
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, _| (player.read(Playback::run_id), player.run_kind()),
+        |player, _, _| player.show_run(),
     );
 
     let run = ui.run.clone();
-    use_effect_with(*shown, move |&(_, kind)| {
+    use_effect_with(change, move |change| {
         platform::close_menus(None);
-        run.emit(UiCommand::Ui(UiChange::ShowRun(kind)));
+        run.emit(UiCommand::Ui(UiChange::clone(change)));
     });
 }

@@ -107,6 +107,8 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
 struct CaptionView {
     narration: Narration,
     spoken_newest_line: String,
+    /// Whether playback is heading for a stop, such as the next change.
+    has_stop: bool,
     timing: CaptionTiming,
     header: HeaderView,
     scenario_key: Option<&'static str>,
@@ -132,6 +134,7 @@ fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhe
     CaptionView {
         narration: narration(narrated, playhead, audience),
         spoken_newest_line: spoken_newest_line(narrated),
+        has_stop: player.read(Playback::has_stop),
         timing: caption_timing(player, narrated, playhead),
         header: header::header(run),
         scenario_key: player.scenario_key(),
@@ -176,8 +179,11 @@ fn use_scroll_reset(headline: &str) -> NodeRef {
 /// line of that list is not repeated here.
 fn sentence(view: &CaptionView, has_history: bool, after: Option<Html>) -> Html {
     let narration = &view.narration;
+    // The status that stands in between two stops would be repeated at every press.
+    let is_passing = view.has_stop && narration.source == CaptionSource::Status;
+    let spoken = (!is_passing).then(|| narration.spoken());
     html! {
-        <div class="sentence" data-part="sentence" data-announce={narration.spoken()}>
+        <div class="sentence" data-part="sentence" data-announce={spoken}>
             { text::caption(narration) }
             if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
                 <p class="citation" data-part="newest-line" data-announce={view.spoken_newest_line.clone()}>

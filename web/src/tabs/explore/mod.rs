@@ -78,6 +78,10 @@ fn use_focus_after_change(panel: Option<Panel>) -> NodeRef {
         if previous == *panel {
             return;
         }
+        // The focus returns to the button that opened More, as it does after any menu.
+        if previous == Some(Panel::More) && panel.is_none() {
+            return;
+        }
         let Some(element) = node.cast::<Element>() else {
             return;
         };
