@@ -16,7 +16,6 @@
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `trigger`, `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
-//! - [`leadership`]: the acting leader, and the servers that are available to it.
 //! - [`significant`]: the events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
 //! - `analysis`: explanations of a run, such as the causes of an event, and JSON reports.
@@ -49,7 +48,6 @@ mod expected_input;
 mod format;
 mod impossible_log;
 mod keywords;
-pub mod leadership;
 mod lexer;
 mod picture;
 pub mod recording;

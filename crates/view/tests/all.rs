@@ -6,6 +6,7 @@ mod claims;
 mod course;
 mod demonstrations;
 mod documents;
+mod elections;
 mod figures;
 mod first_picture;
 mod journal;

@@ -150,9 +150,8 @@ const CASES: &[Case] = &[
          snapshot 1",
         2200,
         "There is no leader.",
-        "S2 is down. Two of three voters are \
-         running. An election needs two. The running members still regard S2 as the leader. S1 \
-         and S3 are not allowed to campaign.",
+        "S2 is down. The running members still regard S2 as the leader. S1 and S3 are not allowed \
+         to campaign.",
         Some("Restart S2"),
     ),
     // Partitions: with and without a majority side, one-way, and partial.

@@ -3,6 +3,7 @@
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{History, OperationRecord};
 use raftworks_core::{Index, Position, ServerId};
+use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
     Action, Address, Client, ClientId, CommandKind, CommandResult, Effect, EventKind, Invocation,
     Packet, ResponseBody, World,
@@ -10,7 +11,6 @@ use raftworks_sim::{
 
 use super::SignificantEvent;
 use super::followed_command::{FollowedCommand, is_applied, skipped_in_last_event};
-use crate::leadership::has_quorum;
 
 /// Maximum number of commands to follow. It is twice what two clients can have pending.
 const MAX_FOLLOWED: usize = 64;
@@ -160,7 +160,7 @@ impl UserRequests {
                     && host.is_running()
                     && host.is_leader()
                     && host.is_serving(client.id(), sequence)
-                    && !has_quorum(world, host)
+                    && !QuorumAnalysis::new(world).has_quorum(host)
                     && let Some(record) = reporter.find(client.id(), sequence)
                 {
                     stalled.push(record.number);

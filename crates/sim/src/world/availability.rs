@@ -1,6 +1,9 @@
 //! Quorum analysis of a cluster's current state: which servers can reach each other, and whether a
 //! leader reaches a quorum.
 //!
+//! The status, the health check and the reports all count with this module, so that they agree. The
+//! safety checks keep a count of their own.
+//!
 //! The analysis is static: it ignores timing, partial loss and messages in flight.
 //!
 //! ```
@@ -15,7 +18,7 @@
 //! assert!(analysis.can_contribute(ServerId(3), ServerId(2), Contribution::Vote));
 //! ```
 
-use raftworks_core::{Mode, ServerId};
+use raftworks_core::{Configuration, Mode, ServerId};
 
 use crate::host::{DiskState, Host};
 use crate::net::link::Link;
@@ -29,6 +32,21 @@ pub enum Contribution {
     Vote,
     /// Storing log entries.
     Store,
+}
+
+impl Contribution {
+    /// Returns whether the servers for which `counts` holds are enough to elect a leader, or to
+    /// commit an entry.
+    pub fn is_quorum(
+        self,
+        configuration: &Configuration,
+        counts: &dyn Fn(ServerId) -> bool,
+    ) -> bool {
+        match self {
+            Contribution::Vote => configuration.is_quorum(counts),
+            Contribution::Store => configuration.missing(counts).is_empty(),
+        }
+    }
 }
 
 /// Quorum analysis of a cluster in its current state.
@@ -46,23 +64,82 @@ impl<'a> QuorumAnalysis<'a> {
     /// Returns the server whose log and configuration best represent the cluster: a leader that can
     /// commit or, failing that, the server with the most up-to-date log, preferring one that is up.
     ///
-    /// A configuration that only stopped servers have represents the cluster only if it is
-    /// committed. Otherwise the running servers can elect a leader without it.
+    /// Without a leader, the configuration of a server that [can win](Self::can_win) comes first,
+    /// and then that of any running server that may campaign. One that only learners or stopped
+    /// servers have represents the cluster only if it is committed, or if there is no other.
     #[expect(
         clippy::missing_panics_doc,
         reason = "a cluster has at least one server"
     )]
     pub fn authority(&self) -> &'a Host {
         let newest = self.best_host(&|_| true).expect("at least one server");
-        if newest.is_running() {
+        if newest.is_running() && newest.is_leader() {
             return newest;
         }
 
-        let running = self.best_host(&|host| host.is_running() && self.is_current(host));
-        match running {
+        let may_campaign =
+            |host: &Host| host.is_running() && host.node().may_campaign() && self.is_current(host);
+        let candidate = self
+            .best_host(&|host| self.can_win(host))
+            .or_else(|| self.best_host(&may_campaign));
+        match candidate {
             Some(host) if host.node().configuration() != newest.node().configuration() => host,
             _ => newest,
         }
+    }
+
+    /// Returns the running leader. Of several, this is one that can commit, and then the one with
+    /// the highest term.
+    pub fn acting_leader(&self) -> Option<&'a Host> {
+        self.world
+            .hosts()
+            .iter()
+            .filter(|host| host.is_running() && host.is_leader())
+            .max_by_key(|host| (self.can_commit(host), host.node().term()))
+    }
+
+    /// Returns whether the running servers could elect `candidate`, if all links worked.
+    pub fn can_win(&self, candidate: &Host) -> bool {
+        let is_running = |id| self.world.host(id).is_some_and(Host::is_running);
+        self.can_lead(candidate, Contribution::Vote, &is_running)
+    }
+
+    /// Returns the configurations with which one of the servers for which `works` holds could get
+    /// a quorum for `contribution` from them, if all links worked.
+    ///
+    /// During a membership change, there can be several, because any of them can prevail.
+    pub fn configurations(
+        &self,
+        contribution: Contribution,
+        works: &dyn Fn(ServerId) -> bool,
+    ) -> Vec<&'a Configuration> {
+        let mut configurations = Vec::new();
+        for host in self.world.hosts() {
+            let configuration = host.node().configuration();
+            if !configurations.contains(&configuration) && self.can_lead(host, contribution, works)
+            {
+                configurations.push(configuration);
+            }
+        }
+        configurations
+    }
+
+    fn can_lead(
+        self,
+        candidate: &Host,
+        contribution: Contribution,
+        works: &dyn Fn(ServerId) -> bool,
+    ) -> bool {
+        // A learner's configuration decides nothing, however new it is.
+        let node = candidate.node();
+        if !works(candidate.id()) || !(candidate.is_leader() || node.may_campaign()) {
+            return false;
+        }
+
+        // A server refuses a candidate whose log is less up to date than its own (§5.4.1).
+        let accepts = |voter: &Host| voter.node().log().last() <= node.log().last();
+        let counts = |id| works(id) && self.world.host(id).is_some_and(accepts);
+        contribution.is_quorum(node.configuration(), &counts)
     }
 
     /// Returns the eligible leader that can commit, or else the eligible server with the most
@@ -141,19 +218,30 @@ impl<'a> QuorumAnalysis<'a> {
 
     /// Returns whether `leader` is a running leader that can commit client writes.
     pub fn can_commit(&self, leader: &Host) -> bool {
-        // A server in a later term rejects the leader's entries.
-        let accepts_leader = |host: &Host| {
-            host.node().term() <= leader.node().term() && !Self::has_lost_entries(leader, host)
-        };
-        let stores = |id| {
-            self.can_contribute(leader.id(), id, Contribution::Store)
-                && self.world.host(id).is_some_and(accepts_leader)
-        };
-
         // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.is_leader() && !leader.is_paused();
-        runs && accepts && leader.node().configuration().missing(stores).is_empty()
+        runs && accepts && self.has_quorum(leader)
+    }
+
+    /// Returns whether the voters that are [available](Self::is_available) to `leader` are a commit
+    /// quorum.
+    pub fn has_quorum(&self, leader: &Host) -> bool {
+        let configuration = leader.node().configuration();
+        Contribution::Store.is_quorum(configuration, &|id| self.is_available(leader, id))
+    }
+
+    /// Returns whether server `id` can store and acknowledge the entries of `leader`.
+    pub fn is_available(&self, leader: &Host, id: ServerId) -> bool {
+        self.can_contribute(leader.id(), id, Contribution::Store) && self.can_follow(leader, id)
+    }
+
+    /// Returns whether the term and the log of server `id` allow `leader` to count it.
+    pub fn can_follow(&self, leader: &Host, id: ServerId) -> bool {
+        // A server in a later term rejects the leader's entries (§5.1).
+        self.world.host(id).is_some_and(|host| {
+            host.node().term() <= leader.node().term() && !Self::has_lost_entries(leader, host)
+        })
     }
 
     /// Returns whether `follower` has lost entries that it had acknowledged to `leader`, even if

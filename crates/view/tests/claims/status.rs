@@ -320,8 +320,11 @@ pub(crate) fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<S
             && host(world, id).disk().state() != DiskState::Full
             && host(world, id).node().term() <= node.term()
             && node.follower(id).is_none_or(|progress| {
-                let last = host(world, id).node().log().last();
-                progress.mode != Mode::Regressed && progress.match_index <= last.index
+                // With a rule disabled, a leader may overestimate a follower that has lost nothing.
+                let follower = host(world, id);
+                let has_lost_entries = follower.lost_data_in().is_some()
+                    && follower.node().log().last().index < progress.match_index;
+                progress.mode != Mode::Regressed && !has_lost_entries
             })
     });
     voters

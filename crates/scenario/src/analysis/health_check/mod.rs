@@ -22,12 +22,11 @@
 mod voters;
 
 use raftworks_core::ServerId;
-use raftworks_sim::world::availability::Contribution;
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, MemberChange};
 
 use self::voters::{Voters, entries_behind};
 use crate::ScenarioWorld;
-use crate::leadership::acting_leader;
 
 /// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
 const MIN_LAG_ENTRIES: u64 = 10;
@@ -37,7 +36,7 @@ const MIN_LAG_ENTRIES: u64 = 10;
 pub enum HealthNote {
     /// The working, connected voters form a quorum now, but none of this kind after the action.
     LeavesNo(QuorumKind),
-    /// A commit quorum is [available](crate::leadership::is_available) to this leader now, and none
+    /// A commit quorum is [available](QuorumAnalysis::is_available) to this leader now, and none
     /// is after the action. The voters that no longer hear from it are too few to elect another.
     LeaderLosesQuorum(ServerId),
     /// The action relies on a server that lacks committed entries.
@@ -92,11 +91,13 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
 fn check_quorums(before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> {
     for contribution in [Contribution::Store, Contribution::Vote] {
         if before.has_quorum(contribution) && !after.has_quorum(contribution) {
-            return Some(HealthNote::LeavesNo(after.quorum_kind(contribution)));
+            return Some(HealthNote::LeavesNo(
+                after.quorum_kind(before, contribution),
+            ));
         }
     }
 
-    let leader = acting_leader(before.world)?;
+    let leader = QuorumAnalysis::new(before.world).acting_leader()?;
     if before.is_quorum_available(leader)
         && !after.is_quorum_available(leader)
         && !after.can_fail_over(leader)

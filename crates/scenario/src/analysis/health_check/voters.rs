@@ -2,7 +2,7 @@
 
 use std::collections::BinaryHeap;
 
-use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
+use raftworks_core::{Configuration, Leave, Members, Quorums, ServerId};
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
@@ -10,15 +10,12 @@ use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
 use super::QuorumKind;
 use crate::ScenarioWorld;
 use crate::analysis::replicas::{first_conflict, known_committed};
-use crate::leadership::can_follow;
 
-/// The configurations in use, and the servers and links that some actions take away from them.
+/// A cluster, and the servers and links that some actions take away from it.
 #[derive(Clone)]
 pub(super) struct Voters<'a> {
     pub(super) world: &'a ScenarioWorld,
-    /// The configurations that may take effect. There can be several, for example while a
-    /// membership change is uncommitted, because any of them can prevail.
-    configurations: Vec<Configuration>,
+    analysis: QuorumAnalysis<'a>,
     /// The leader that an action asks for a membership change, and its next configuration.
     change: Option<(ServerId, Configuration)>,
     /// The servers that are counted as neither voting nor storing entries.
@@ -46,7 +43,7 @@ impl<'a> Voters<'a> {
     pub(super) fn new(world: &'a ScenarioWorld) -> Voters<'a> {
         Voters {
             world,
-            configurations: current_configurations(world),
+            analysis: QuorumAnalysis::new(world),
             change: None,
             stopped: Vec::new(),
             full_disks: Vec::new(),
@@ -87,8 +84,7 @@ impl<'a> Voters<'a> {
                 let leader = self.world.host(*groups.get(1)?.first()?)?;
                 let target = targets.first().copied();
                 let next = next_configuration(leader.node().configuration(), change, target)?;
-                self.change = Some((leader.id(), next.clone()));
-                self.configurations = vec![next];
+                self.change = Some((leader.id(), next));
             }
             // A transfer disables nothing. Only the lag of its target matters.
             Action::Transfer { .. } => {}
@@ -136,7 +132,7 @@ impl<'a> Voters<'a> {
         if contribution == Contribution::Store && self.full_disks.contains(&id) {
             return false;
         }
-        QuorumAnalysis::new(self.world).can_contribute(id, id, contribution)
+        self.analysis.can_contribute(id, id, contribution)
     }
 
     fn delivers(&self, from: ServerId, to: ServerId) -> bool {
@@ -149,7 +145,7 @@ impl<'a> Voters<'a> {
             .rfind(|link| link.from == from && link.to == to);
         match changed {
             Some(link) => link.delivers,
-            None => QuorumAnalysis::new(self.world).can_reach(from, to),
+            None => self.analysis.can_reach(from, to),
         }
     }
 
@@ -157,14 +153,34 @@ impl<'a> Voters<'a> {
         self.delivers(one, other) && self.delivers(other, one)
     }
 
+    /// Returns the configurations that may take effect.
+    fn configurations(&self, contribution: Contribution) -> Vec<&Configuration> {
+        if let Some((_, next)) = &self.change {
+            return vec![next];
+        }
+
+        let works = |id| self.works(id, contribution);
+        let mut configurations = self.analysis.configurations(contribution, &works);
+        // Voters that are not allowed to campaign are a majority all the same, so no note may say
+        // that there is none.
+        for host in self.world.hosts() {
+            if !host.node().config().campaigns && works(host.id()) {
+                configurations.push(host.node().configuration());
+            }
+        }
+        configurations
+    }
+
     /// Returns whether a voter or leader works, and is connected to a quorum of working voters.
     pub(super) fn has_quorum(&self, contribution: Contribution) -> bool {
-        self.configurations.iter().any(|configuration| {
-            self.world
-                .hosts()
-                .iter()
-                .any(|center| self.has_quorum_around(center, configuration, contribution))
-        })
+        self.configurations(contribution)
+            .iter()
+            .any(|configuration| {
+                self.world
+                    .hosts()
+                    .iter()
+                    .any(|center| self.has_quorum_around(center, configuration, contribution))
+            })
     }
 
     fn has_quorum_around(
@@ -181,10 +197,7 @@ impl<'a> Voters<'a> {
 
         let counts =
             |voter| self.works(voter, contribution) && self.are_connected(center.id(), voter);
-        match contribution {
-            Contribution::Store => configuration.missing(counts).is_empty(),
-            Contribution::Vote => configuration.is_quorum(counts),
-        }
+        contribution.is_quorum(configuration, &counts)
     }
 
     fn configuration_of<'b>(&'b self, leader: &'b Host) -> &'b Configuration {
@@ -199,7 +212,7 @@ impl<'a> Voters<'a> {
         let missing = self.configuration_of(leader).missing(|voter| {
             self.works(voter, Contribution::Store)
                 && self.are_connected(leader.id(), voter)
-                && can_follow(self.world, leader, voter)
+                && self.analysis.can_follow(leader, voter)
         });
         missing.is_empty()
     }
@@ -240,41 +253,29 @@ impl<'a> Voters<'a> {
         None
     }
 
-    pub(super) fn quorum_kind(&self, contribution: Contribution) -> QuorumKind {
-        if self.configurations.iter().any(has_flexible_quorums) {
+    /// Names the quorum that the cluster had `before`, or that a membership change asks for.
+    pub(super) fn quorum_kind(
+        &self,
+        before: &Voters<'_>,
+        contribution: Contribution,
+    ) -> QuorumKind {
+        let configurations = match &self.change {
+            Some((_, next)) => vec![next],
+            None => before.configurations(contribution),
+        };
+        if configurations.iter().copied().any(has_flexible_quorums) {
             return match contribution {
                 Contribution::Store => QuorumKind::Commit,
                 Contribution::Vote => QuorumKind::Election,
             };
         }
 
-        if self.configurations.iter().any(Configuration::is_joint) {
+        if configurations.into_iter().any(Configuration::is_joint) {
             QuorumKind::JointMajority
         } else {
             QuorumKind::Majority
         }
     }
-}
-
-fn current_configurations(world: &ScenarioWorld) -> Vec<Configuration> {
-    let mut last_committed = Index::ZERO;
-    for host in world.hosts() {
-        if host.node().configuration_index() <= known_committed(host) {
-            last_committed = last_committed.max(host.node().configuration_index());
-        }
-    }
-
-    // A configuration that a committed one has replaced still counts if a leader uses it.
-    let mut configurations = Vec::new();
-    for host in world.hosts() {
-        let configuration = host.node().configuration();
-        let is_current = host.is_leader() || host.node().configuration_index() >= last_committed;
-        let has_members = configuration.members().is_some();
-        if is_current && has_members && !configurations.contains(configuration) {
-            configurations.push(configuration.clone());
-        }
-    }
-    configurations
 }
 
 fn has_flexible_quorums(configuration: &Configuration) -> bool {

@@ -4,8 +4,8 @@
 use raftworks_check::{Violation, ViolationDetail};
 use raftworks_core::Rule as RaftRule;
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
-use raftworks_scenario::leadership::acting_leader;
 use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{Note, Role, Rule, ServerId, StepDownReason};
 
 use crate::t;
@@ -62,7 +62,9 @@ pub(super) fn stall_ending(run: &Run, rule: Rule, last_event: u64) -> String {
 
     match ending {
         Some(ending) => ending,
-        None if acting_leader(&world).is_none() => t!("ending-no-leader").to_owned(),
+        None if QuorumAnalysis::new(&world).acting_leader().is_none() => {
+            t!("ending-no-leader").to_owned()
+        }
         // An edited example can stall in any way.
         None => t!("ending-persists").to_owned(),
     }
@@ -101,7 +103,7 @@ fn deposed_leaders(run: &Run, last_event: u64) -> Option<String> {
 }
 
 fn stale_leader(world: &ScenarioWorld) -> Option<String> {
-    let leader = acting_leader(world)?;
+    let leader = QuorumAnalysis::new(world).acting_leader()?;
     let term = leader.node().term();
     let mut hosts = world.hosts().iter();
     let stale = hosts.find(|host| host.is_leader() && host.node().term() < term)?;
@@ -120,7 +122,7 @@ fn conflicting_log(world: &ScenarioWorld) -> Option<String> {
     let [server] = replicas.conflicting[..] else {
         return None;
     };
-    if acting_leader(world)?.id() != replicas.reference {
+    if QuorumAnalysis::new(world).acting_leader()?.id() != replicas.reference {
         return None;
     }
     Some(t!(
@@ -131,7 +133,7 @@ fn conflicting_log(world: &ScenarioWorld) -> Option<String> {
 }
 
 fn uncommitted_entry(world: &ScenarioWorld) -> Option<String> {
-    let leader = acting_leader(world)?;
+    let leader = QuorumAnalysis::new(world).acting_leader()?;
     let index = leader.node().log().last().index;
     if index <= leader.committed() {
         return None;

@@ -4,7 +4,6 @@
 use raftworks_check::downtime::{Downtime, awaits_first_commit};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault, active_faults};
-use raftworks_scenario::leadership::{acting_leader, has_quorum, is_available};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Quorums, Role, ServerId, Time};
 
@@ -143,19 +142,22 @@ fn is_obstacle(claim: &Claim) -> bool {
 struct Cluster<'a> {
     world: &'a ScenarioWorld,
     faults: &'a [ActiveFault],
-    /// The [acting leader](acting_leader), which the status names.
+    analysis: QuorumAnalysis<'a>,
+    /// The [acting leader](QuorumAnalysis::acting_leader), which the status names.
     leader: Option<&'a Host>,
-    /// The configuration of `leader` or, without one, of the most up-to-date log.
+    /// The configuration of `leader` or, without one, of the [authority](QuorumAnalysis::authority).
     configuration: &'a Configuration,
 }
 
 impl<'a> Cluster<'a> {
     fn new(world: &'a ScenarioWorld, faults: &'a [ActiveFault]) -> Cluster<'a> {
-        let leader = acting_leader(world);
-        let authority = leader.unwrap_or_else(|| QuorumAnalysis::new(world).authority());
+        let analysis = QuorumAnalysis::new(world);
+        let leader = analysis.acting_leader();
+        let authority = leader.unwrap_or_else(|| analysis.authority());
         Cluster {
             world,
             faults,
+            analysis,
             leader,
             configuration: authority.node().configuration(),
         }
@@ -181,11 +183,12 @@ impl<'a> Cluster<'a> {
         let Some(leader) = self.leader else {
             return false;
         };
-        let analysis = QuorumAnalysis::new(self.world);
         running_hosts(self.world).any(|host| {
             host.node().term() > leader.node().term()
                 && self.configuration.is_voter(host.id())
-                && analysis.can_contribute(leader.id(), host.id(), Contribution::Store)
+                && self
+                    .analysis
+                    .can_contribute(leader.id(), host.id(), Contribution::Store)
         })
     }
 
@@ -202,7 +205,7 @@ impl<'a> Cluster<'a> {
         }
 
         let is_single_voter = self.voters() == [leader.id()];
-        if !is_single_voter && !has_quorum(self.world, leader) {
+        if !is_single_voter && !self.analysis.has_quorum(leader) {
             return Claim::LeadsWithoutQuorum(leader.id());
         }
         if !leader.accepts_writes() {
@@ -273,8 +276,14 @@ impl<'a> Cluster<'a> {
             .filter(|&&id| self.world.host(id).is_some_and(Host::is_running))
             .count();
 
-        // Across a partition, the count would suggest a quorum that may not exist.
-        if running >= needed && self.world.sides().len() > 1 {
+        // Across a partition, or if no server could get those votes, the count would suggest a
+        // quorum that may not exist.
+        let has_winner = self
+            .world
+            .hosts()
+            .iter()
+            .any(|host| self.analysis.can_win(host));
+        if running >= needed && (self.world.sides().len() > 1 || !has_winner) {
             return None;
         }
         Some(Claim::Running {
@@ -291,11 +300,11 @@ impl<'a> Cluster<'a> {
         }
         let available = voters
             .iter()
-            .filter(|&&id| is_available(self.world, leader, id))
+            .filter(|&&id| self.analysis.is_available(leader, id))
             .count();
 
         // A quorum of followers does not help a leader whose own disk takes no entries.
-        if available >= needed && !is_available(self.world, leader, leader.id()) {
+        if available >= needed && !self.analysis.is_available(leader, leader.id()) {
             return None;
         }
         Some(Claim::Available {
