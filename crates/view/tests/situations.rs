@@ -5,6 +5,7 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{Action, Time};
 use raftworks_view::controls::repairs;
+use raftworks_view::describe::last_event_sentence;
 use raftworks_view::explain::health_check::health_note;
 use raftworks_view::explain::status::{self, Claim, ClusterStatus};
 
@@ -566,4 +567,18 @@ fn cluster_without_faults_is_never_reported_as_stalled() {
             assert_eq!(cluster_status(&run), first, "{load}");
         }
     }
+}
+
+#[test]
+fn an_isolated_leader_is_not_said_to_confirm_a_read() {
+    let text = "servers 5\nseed 3\nat 600ms isolate 1\nat 1s read x to 1\n";
+    let mut run = run_of(text, 999_000);
+    let mut sentences = Vec::new();
+    while run.next_event_by(Time(1_100_000)).is_some() {
+        sentences.push(last_event_sentence(run.world()).text);
+    }
+
+    sentences.retain(|sentence| sentence.contains("confirm"));
+    assert_eq!(sentences.len(), 1, "{sentences:?}");
+    assert!(sentences[0].starts_with("S1 must confirm"), "{sentences:?}");
 }
