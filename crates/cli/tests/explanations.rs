@@ -137,6 +137,44 @@ fn values_that_are_out_of_date_do_not_agree() {
 }
 
 #[test]
+fn a_report_after_a_violation_assumes_no_single_history() {
+    let report = |rule: &str| {
+        let file = format!(
+            "{}/../../scenarios/rules/{rule}.raft",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        stdout(&raftworks_with_stdin(&["run", &file, "--explain"], ""))
+    };
+
+    // S4 and S5 are voters in a configuration that they have committed.
+    for rule in ["one-change", "leave-committed"] {
+        let output = report(rule);
+        let rows = output.lines().map(str::trim_start);
+        let rows: Vec<&str> = rows
+            .filter(|row| row.starts_with("4  ") || row.starts_with("5  "))
+            .collect();
+        assert_eq!(rows.len(), 2, "{output}");
+        assert!(!rows.concat().contains("non-member"), "{output}");
+    }
+
+    // Two servers have different entries of the same index and term.
+    let output = report("leader-appends");
+    assert_says(&output, &["Logs and values: "]);
+    assert!(
+        !output.contains("no conflicts") && !output.contains("values: agree"),
+        "{output}"
+    );
+}
+
+#[test]
+fn without_the_no_op_an_inherited_entry_waits_for_a_write() {
+    let exam = "servers 3; until 1s; log 1: 1; log 2: 1; log 3: 1; at 0s clock all rate 0%; \
+                at 0s campaign 2; expect never commit 1 from 0s to 1s";
+    assert_says(&explain(exam), &["FAILED"]);
+    assert_says(&explain(&format!("rule noop off; {exam}")), &["PASSED"]);
+}
+
+#[test]
 fn outage_is_reported_although_a_server_still_leads() {
     for (fault, repair, sentence) in [
         ("partition 1 | 2 | 3", "heal", "S1, S2 and S3 are isolated."),

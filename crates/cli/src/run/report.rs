@@ -155,7 +155,13 @@ fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
         return "up";
     }
 
-    let membership = effective_configuration(world).map(|members| member_role(members, host.id()));
+    // After a violation, servers can each have committed another configuration.
+    let configuration = if world.violations().is_empty() {
+        effective_configuration(world)
+    } else {
+        Some(host.node().configuration())
+    };
+    let membership = configuration.map(|members| member_role(members, host.id()));
     match (host.node().role(), membership) {
         (Role::Follower, Some(MemberRole::Learner)) => "learner",
         (Role::Follower, Some(MemberRole::NonMember)) => "non-member",

@@ -1,5 +1,6 @@
 //! Compares the logs and state machines of a cluster's members at one moment.
 
+use raftworks_check::Property;
 use raftworks_core::{Index, ServerId};
 use raftworks_sim::Host;
 use raftworks_sim::world::availability::QuorumAnalysis;
@@ -27,6 +28,9 @@ pub struct ReplicaComparison {
     pub stopped: Vec<ServerId>,
     /// Number of members that were compared.
     pub compared: usize,
+    /// Whether entries of the same index and term are known to be equal, so that comparing terms
+    /// finds every conflict. That ends with a violation of Log Matching.
+    pub is_conclusive: bool,
     /// Whether the compared logs all end at the same index.
     are_equally_long: bool,
 }
@@ -50,6 +54,10 @@ impl ReplicaComparison {
             unapplied: Vec::new(),
             stopped: Vec::new(),
             compared: running().count(),
+            is_conclusive: !world
+                .violations()
+                .iter()
+                .any(|violation| violation.property == Property::LogMatching),
             are_equally_long: lengths().min() == lengths().max(),
         };
         let is_conflicting = |host: &Host| first_conflict(world, reference, host).is_some();

@@ -251,6 +251,7 @@ report-so-far = { $total } so far
 report-replicas = Logs and values
 report-agree = agree
 report-no-conflicts = no conflicts
+report-inconclusive = entries of the same term may differ, because Log Matching was violated
 report-diverged = { $servers } do not all have the same values
 report-conflicting =
     { $count ->

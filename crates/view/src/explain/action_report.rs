@@ -187,7 +187,8 @@ fn amount_text(amount: String, is_lower_bound: bool) -> String {
 pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     let mut clauses = Vec::new();
     // A sole survivor has nobody to agree with.
-    let is_comparable = replicas.compared > 1 || replicas.stopped.is_empty();
+    let has_peers = replicas.compared > 1 || replicas.stopped.is_empty();
+    let is_comparable = has_peers && replicas.is_conclusive;
     if is_comparable && replicas.all_agree() {
         clauses.push(t!("report-agree").to_owned());
     } else if is_comparable && replicas.conflicting.is_empty() && replicas.diverged.is_empty() {
@@ -212,6 +213,9 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
         clauses.push(t!("report-not-compared", count, servers));
     }
 
+    if clauses.is_empty() {
+        return t!("report-inconclusive").to_owned();
+    }
     clauses.join("; ")
 }
 
