@@ -246,7 +246,7 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
     let announcement = use_state_eq(String::new);
     let setter = announcement.setter();
     use_effect_with(Rc::clone(view), move |view| {
-        let text = labels::errors(&view.errors);
+        let text = labels::status(view);
         let timer = platform::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
         move || drop(timer)
     });
@@ -307,7 +307,7 @@ fn error_list(state: &EditorState, view: &EditorView) -> Html {
     html! {
         <ul class="editor-errors" data-part="editor-errors">
             if count == 0 {
-                <li class="holds">{ "\u{2713} " }{ t!("editor-no-errors") }</li>
+                <li class="holds">{ "\u{2713} " }{ labels::status(view) }</li>
             }
             { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {
                 let state = state.clone();

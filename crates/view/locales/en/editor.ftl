@@ -12,6 +12,7 @@ editor-field = Scenario source
 editor-may-follow = Completions
 editor-nothing-follows = Completions appear here. Press Ctrl + Space to insert the first one.
 editor-no-errors = No errors.
+editor-logs-unchecked = No errors found. This does not prove that Raft can produce these logs.
 editor-more-errors = and { $count } more
 editor-file-too-large = This file is too large ({ $bytes } bytes). The limit for a scenario is { $limit } bytes.
 editor-file-unreadable = This file cannot be read as text.

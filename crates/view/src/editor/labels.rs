@@ -1,15 +1,16 @@
 //! Status messages, help text and file names of the scenario editor.
 
-use raftworks_scenario::ParseError;
-
+use super::EditorView;
 use crate::t;
 
 /// File name for a downloaded scenario.
 pub const SCENARIO_FILE: &str = "scenario.raft";
 
 /// Returns the editor's status line: the number of parse errors, and the first of them.
-pub fn errors(errors: &[ParseError]) -> String {
-    match errors {
+pub fn status(view: &EditorView) -> String {
+    let errors = &view.errors;
+    match &errors[..] {
+        [] if view.has_initial_logs => t!("editor-logs-unchecked").to_owned(),
         [] => t!("editor-no-errors").to_owned(),
         [first, ..] => t!("editor-errors", count = errors.len(), error = first),
     }

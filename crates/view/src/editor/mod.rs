@@ -18,6 +18,8 @@ const MAX_COMPLETIONS: usize = 24;
 pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
+    /// Whether the text is valid and gives initial logs, which the parser checks only in part.
+    pub has_initial_logs: bool,
     /// The segments of each line. An error at the end of a line is represented by an extra space.
     pub lines: Vec<Vec<Segment>>,
 }
@@ -62,7 +64,13 @@ pub fn editor(text: &str) -> EditorView {
         .zip(1..)
         .map(|(line, number)| segments(line, number, &errors))
         .collect();
-    EditorView { errors, lines }
+    let has_initial_logs =
+        Scenario::parse(text).is_ok_and(|scenario| !scenario.cluster.logs.is_empty());
+    EditorView {
+        errors,
+        has_initial_logs,
+        lines,
+    }
 }
 
 /// Splits the line with this 1-based `number` around the token of its first error, if it has one.
@@ -153,6 +161,14 @@ mod tests {
             .filter(|segment| segment.is_error)
             .map(|segment| segment.text)
             .collect()
+    }
+
+    #[test]
+    fn accepted_logs_are_not_called_possible() {
+        // Both other servers would have refused S3 their votes in term 3.
+        let impossible = editor("servers 3\nlog 1: 1 1\nlog 2: 1 2\nlog 3: 1 3\n");
+        assert!(labels::status(&impossible).contains("does not prove"));
+        assert_eq!(labels::status(&editor("servers 3\n")), "No errors.");
     }
 
     #[test]

@@ -6,7 +6,7 @@
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
 use raftworks_sim::{Address, Host, Role, ServerId};
 
-use super::{Status, list};
+use super::{Badge, Status, list};
 use crate::cluster::classes;
 use crate::cluster::context::{Context, match_and_next};
 use crate::cluster::layout::Layout;
@@ -143,9 +143,12 @@ fn label_gives_way(cx: &Context<'_>, host: &Host, is_prominent: bool, hides_topi
 }
 
 fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
+    // Exam questions stop the clocks, and are about the votes. The server's badge shows the clock.
+    let has_votes = status.role == Some(Role::Candidate) && status.activity.is_some();
     let faults = status
         .faults
         .iter()
+        .filter(|(badge, _)| !(has_votes && matches!(badge, Badge::Clock)))
         .map(|(_, words)| *words)
         .chain(status.hindrance.as_deref());
     let facts = list(fact.into_iter().chain(faults).collect());
@@ -174,8 +177,7 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
     };
 
     // The votes imply the role, which leaves room for the term.
-    let shows_votes =
-        status.role == Some(Role::Candidate) && status.activity.is_some() && facts.is_empty();
+    let shows_votes = has_votes && facts.is_empty();
     let role = match term.as_deref() {
         Some(term) if shows_votes => term,
         _ => status.role_text,

@@ -34,6 +34,10 @@ fn the_status_line_states_the_role_the_faults_and_the_topic() {
             "cut all -> 2; then timeout 2",
             "S2 candidate, 1 vote, needs 2",
         ),
+        (
+            "cut all -> 2; then clock 2 rate 0%; then timeout 2",
+            "S2 candidate, 1 vote, needs 2",
+        ),
         ("cut 2 -> 3", "S2 follower, can’t send to S3"),
         ("cut 2 -> all", "S2 follower, can’t send to 2 servers"),
         (
