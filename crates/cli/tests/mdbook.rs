@@ -105,6 +105,7 @@ fn a_figure_has_a_poster_of_its_first_step_and_an_image_of_its_outcome() {
 
 #[test]
 fn hostile_text_adds_nothing_to_a_figures_poster() {
+    std::fs::create_dir_all(temp_path("src")).unwrap();
     let tags = |text: &str| {
         let text = Value::from(text).to_string();
         let scenario = format!(

@@ -212,9 +212,7 @@ const JOBS: &[Job] = {
 
 fn do_all(browser: &Browser<'_>, server: &TestServer, input: Input) -> TestResult {
     for job in JOBS {
-        // Explore would keep the run of the last job.
-        browser.reset(server)?;
-        browser.navigate(&server.url(EXPLORE))?;
+        browser.load(&server.url(EXPLORE))?;
         browser.wait_ready()?;
         do_job(browser, job, input).map_err(|error| error.context(job.name))?;
     }

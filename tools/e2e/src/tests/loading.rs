@@ -220,7 +220,7 @@ fn old_browser(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     // Safari 16.3 cannot construct a style sheet, and Safari 14 cannot parse the element's script.
     let faults = [
-        ("export", "CSSStyleSheet = Node; export"),
+        ("import.meta.url", "(CSSStyleSheet = Node, import.meta.url)"),
         ("CSSStyleSheet = Node", "?"),
     ];
     for (old, new) in faults {
