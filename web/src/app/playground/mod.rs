@@ -154,8 +154,11 @@ fn use_follow_player_tab(ui: &UiContext) {
     use_effect_with(*tab, move |&tab| {
         if !ui.state.tab.belongs_to(tab) {
             ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
-            // The dialog that opened the run may still have something to report.
-            if let Some(dialog) = ui.state.dialog {
+            // The dialog that opened the run may still have something to report. That of a
+            // recording reports only errors.
+            if let Some(dialog) = ui.state.dialog
+                && !ui.player.shows_recording()
+            {
                 ui.run.emit(UiCommand::Ui(UiChange::OpenDialog(dialog)));
             }
         }
