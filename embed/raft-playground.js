@@ -88,6 +88,8 @@ const STYLES = `
   .box { height: 100%; overflow: hidden; }
   .box:not(.connected, .has-poster, .has-figure) { border-radius: 14px; background: #8882; }
   .spacer { aspect-ratio: 4 / 3; width: 100%; min-height: 480px; max-height: 600px; }
+  :host([ui=button]) .spacer { max-height: 480px; }
+  ::slotted(img) { max-width: 100%; height: auto; }
   iframe, button, .figure { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 14px; }
   button {
     display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 16px;
@@ -118,8 +120,9 @@ const STYLES = `
 const FIGURE_STYLES = `
   .root {
     all: initial; display: grid; grid-template: minmax(0, 1fr) auto / minmax(0, 1fr); height: 100%;
-    direction: ltr; visibility: inherit; color: var(--ink);
+    direction: ltr; visibility: inherit; color: var(--ink); container-type: inline-size;
   }
+  @container (width < 560px) { .figure-controls > p { font-size: inherit; line-height: inherit; } }
   .root.opaque { background: var(--page); }
   .figure-picture svg { height: 100%; }
 `;
@@ -261,6 +264,13 @@ async function fetchFile(name, src, player) {
   throw isTemporary ? new DownloadError(message) : new Error(message);
 }
 
+/** Returns whether a browser would show `response` as a page with the rights of its origin. */
+function isActivePage({ headers }) {
+  const isHtml = /^text\/html/i.test(headers.get("Content-Type"));
+  const isDownload = /^attachment/i.test(headers.get("Content-Disposition"));
+  return isHtml && !isDownload && !/sandbox/i.test(headers.get("Content-Security-Policy"));
+}
+
 /** Downloads a file next to the `player`'s page. Rejects if the server substitutes another. */
 async function fetchPlayerFile(name, player) {
   const url = new URL(name, player).href;
@@ -268,7 +278,7 @@ async function fetchPlayerFile(name, player) {
   // Some hosts redirect to a URL without the extension.
   const isGenuine = [url, url.replace(/\.html$/, "")].includes(response.url);
   if (!response.ok || !isGenuine) throw new Error(`Could not load ${url}.`);
-  return response.text();
+  return response;
 }
 
 /** Returns the name of the poster's file, if the settings show a ready-made figure from its start. */
@@ -281,8 +291,12 @@ function posterFileOf({ src, query }, player) {
 
 /** Downloads a poster. Its file holds a <raft-playground> element, as the article includes it. */
 async function fetchPoster(file, player) {
-  const html = await fetchPlayerFile(file, player);
-  const page = new DOMParser().parseFromString(html, "text/html");
+  const response = await fetchPlayerFile(file, player);
+  // A site's own origin may hold uploads, which its server keeps from running as pages.
+  if (player.href !== defaultPlayerUrl()?.href && !isActivePage(response))
+    throw new Error(`${response.url} is not served as a page.`);
+
+  const page = new DOMParser().parseFromString(await response.text(), "text/html");
   const source = page.querySelector("body > raft-playground:first-child");
   return { source, heightPx: Number(source.getAttribute("height")) };
 }
@@ -297,17 +311,18 @@ class FigurePoster {
   #root = createElement("div", { className: "root" });
 
   /**
-   * Resolves to the poster for `settings`, or to null if there is none. `inline` is the hidden
-   * child in which the mdBook preprocessor has put one.
+   * Resolves to the poster for `settings`, or to null if there is none. `inline` is the
+   * <script> in which the mdBook preprocessor has put one.
    */
   static async load(settings, inline) {
     const player = playerUrl(settings.player);
     const file = posterFileOf(settings, player);
     if (!isTrusted(player) || !(inline || file)) return null;
 
+    const fetchStyles = async (name) => (await fetchPlayerFile(name, player)).text();
     const [poster, ...styles] = await Promise.all([
-      inline ? { source: inline, heightPx: inlineHeightPx(inline) } : fetchPoster(file, player),
-      ...["cluster.css", "figure.css"].map((name) => fetchPlayerFile(name, player)),
+      inline ? readInlinePoster(inline) : fetchPoster(file, player),
+      ...["cluster.css", "figure.css"].map(fetchStyles),
     ]);
     return new FigurePoster(poster, styles.join(""));
   }
@@ -342,6 +357,11 @@ class FigurePoster {
 }
 
 const inlineHeightPx = (inline) => Number(inline.dataset.posterHeight);
+
+function readInlinePoster(inline) {
+  const source = new DOMParser().parseFromString(inline.textContent, "text/html");
+  return { source, heightPx: inlineHeightPx(inline) };
+}
 
 /** Downloads a file, or resolves to null after an HTTP error. Rejects if the download stalls. */
 async function fetchBytes(url, options) {
@@ -448,16 +468,16 @@ function createFrame(player, query, fragment) {
 const darkPreference = () => matchMedia("(prefers-color-scheme: dark)");
 
 /**
- * Returns "dark" if the element inherits light text, and "light" otherwise. A background can be a
+ * Returns the brightness of the text that the element inherits, from 0 to 255. A background can be a
  * picture, a gradient or a layer behind the content, but the page's text is readable on all of them.
  */
-function pageTheme(element) {
+function textBrightness(element) {
   // A canvas converts any CSS color syntax to RGB.
   const context = createElement("canvas").getContext("2d", { willReadFrequently: true });
   context.fillStyle = getComputedStyle(element).color;
   context.fillRect(0, 0, 1, 1);
   const [red, green, blue] = context.getImageData(0, 0, 1, 1).data;
-  return 0.3 * red + 0.6 * green + 0.1 * blue > 128 ? "dark" : "light";
+  return 0.3 * red + 0.6 * green + 0.1 * blue;
 }
 
 /** Calls an observer's `disconnect` when the signal aborts. Returns the observer. */
@@ -806,9 +826,10 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#readInlineText();
     const settings = this.#settings();
     const key = JSON.stringify(settings);
+    // An element that has only been moved keeps its poster, and any early press.
+    if (key !== this.#sessionKey) this.#removeFigurePoster();
     if (!this.#session || key !== this.#sessionKey) {
       this.#sessionKey = key;
-      this.#removeFigurePoster();
       this.#startSession(settings);
     }
 
@@ -819,7 +840,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   get #inlinePoster() {
-    return this.querySelector(":scope > [data-poster-height]");
+    // Sanitizers remove scripts, so this markup cannot come from a page's user content.
+    return this.querySelector(":scope > script[data-poster-height]");
   }
 
   /** Sets the height that the element has unless the page chooses one. */
@@ -860,15 +882,18 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (this.#session.frame) this.#session.frame.title = title;
   }
 
-  /** Sets the theme of the player, which is transparent unless its theme differs from the page's. */
+  /** Sets the theme of the player, which is transparent if the page has the same theme. */
   #updateTheme() {
     const chosen = this.#keyword("theme");
     const session = this.#session;
     if (!session?.isLoading) return;
 
-    const page = pageTheme(this);
+    const brightness = textBrightness(this);
+    const page = brightness > 128 ? "dark" : "light";
+    // Some light pages have gray text, for example in quotations.
+    const isCertain = page === "light" || brightness > 155;
     const theme = chosen === "light" || chosen === "dark" ? chosen : page;
-    const appearance = { theme, transparent: theme === page };
+    const appearance = { theme, transparent: theme === page && isCertain };
     this.#figurePoster?.setAppearance(appearance);
     session.post({ appearance });
     // Browsers paint an opaque background behind a frame whose color scheme differs from its own.
@@ -1040,8 +1065,10 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #replacePoster(session) {
     const poster = this.#figurePoster;
     // The focus would disappear with the poster.
-    if (this.querySelector(":focus") || poster?.host.matches(":focus-within"))
+    if (this.querySelector(":focus") || poster?.host.matches(":focus-within")) {
       session.frame.focus({ preventScroll: true });
+      session.post({ focus: true });
+    }
     this.#removeFigurePoster();
     this.#box.classList.add("revealed");
 
@@ -1075,6 +1102,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
     this.#box.classList.remove("revealed");
     this.#box.classList.add("failed");
+    // The image that was meant for print is better than no picture.
+    if (this.#inlinePoster && !this.#figurePoster) this.#box.classList.add("has-poster");
     this.#alert.textContent = `Raft playground: ${message}`;
     this.#alert.hidden = false;
 

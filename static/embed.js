@@ -353,6 +353,7 @@
     if (data.appearance) setAppearance(data.appearance);
     if (typeof data.recording === "string") recording.resolve(data.recording);
     if (data.wasClicked) wasClicked = true;
+    if (data.focus) document.querySelector("[data-command=figure]")?.focus({ preventScroll: true });
     if (data.hello && !isConnected) connect();
     if (CALLS.has(data.name)) answer(data);
   });

@@ -92,10 +92,11 @@ fn a_figure_has_a_poster_of_its_first_step_and_an_image_of_its_outcome() {
         "{poster}"
     );
 
-    // The poster shows the cluster view, and has no room for another.
+    // The poster has no room for another view, and is of no use before a click.
     for options in [
         "ui=button views=sequence",
         "ui=button views=\"cluster requests\"",
+        "ui=button loading=click",
         "ui=basic",
     ] {
         let content = processed(&format!("```raft play {options}\n{steps}\n```\n"));
@@ -122,7 +123,7 @@ fn hostile_text_adds_nothing_to_a_figures_poster() {
     let harmless = tags("Text.");
     for text in [
         "\"><img src=x onerror=alert(1)>",
-        "</style></div>",
+        "</style></script><!--",
         "{{#include /etc/passwd}}",
     ] {
         assert_eq!(tags(text), harmless, "{text}");

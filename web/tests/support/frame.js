@@ -84,7 +84,7 @@ export class Frame {
     return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
   }
 
-  /** Loads the app anew, as a link from another page of the site does. */
+  /** Loads the app again, as a link from another page of the site does. */
   visit(fragment) {
     // A different query keeps the browser from only changing the fragment.
     const { location } = this.#window;

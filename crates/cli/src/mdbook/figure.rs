@@ -114,7 +114,8 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         let last = figure.steps.last().expect("a figure has steps");
         still_position = last.hold.into();
 
-        if shows_only_cluster(views, scenario) {
+        // The still image is all that a reader sees before the click.
+        if shows_only_cluster(views, scenario) && value(options, "loading") != Some("click") {
             let poster = Poster::new(&figure, &run);
             let height = format!("--poster-height: {}px", poster.height_px);
             add_attribute(&mut html, "style", Some(&height));
@@ -142,7 +143,11 @@ fn hidden_poster(poster: &Poster) -> String {
     // A line break would end the HTML block, and braces could form a directive of mdBook.
     let markup = poster.markup.replace('\n', "").replace('{', "&#123;");
     let height_px = poster.height_px;
-    format!("{RESERVE_SPACE}<div data-poster-height=\"{height_px}\" hidden>{markup}</div>")
+
+    // mdBook's search indexes hidden text, but not that of a script.
+    format!(
+        "{RESERVE_SPACE}<script type=\"text/html\" data-poster-height=\"{height_px}\">{markup}</script>"
+    )
 }
 
 fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {

@@ -323,6 +323,10 @@ fn theme(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             document.body.style.cssText = style;
             await shows(theme, true);
         }
+
+        // Gray text fits either kind of page, so the captions need a background.
+        document.body.style.cssText = "background: white; color: #828282";
+        await shows("dark", false);
         same("the time", (await player.state()).time_us, 2e6);"#;
     script(browser, body).map(drop)
 }

@@ -225,7 +225,9 @@ fn old_browser(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     ];
     for (old, new) in faults {
         copy.replace("raft-playground.js", old, new)?;
-        visit(browser, &own, "questions/two-leaders/")?;
+        // The browser has no earlier script of a new origin in its cache.
+        let fresh = TestServer::start(copy.folder())?;
+        visit(browser, &fresh, "questions/two-leaders/")?;
         browser.wait("the figure's message", blames_browser)?;
     }
     browser.take_console_errors().map(drop)

@@ -18,6 +18,12 @@ pub(super) const TESTS: &[BrowserTest] = &[
             kept_press,
         )
     },
+    test("a_poster_hands_its_press_and_focus_over", HOST, handover),
+    test(
+        "a_poster_is_not_taken_from_an_upload",
+        "blank/host.html",
+        upload,
+    ),
     test("a_poster_works_from_a_cdn", "blank/host.html", cdn),
     test("a_poster_follows_the_theme", HOST, theme),
     test("a_poster_never_delays_the_player", HOST, late_or_wrong),
@@ -87,6 +93,62 @@ fn kept_press(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     run(browser, body)
 }
 
+fn handover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        const release = holdModule();
+        const [player] = mount(FIGURE);
+        (await until(() => posterOf(player))).querySelector("button").click();
+
+        // Frameworks move elements around.
+        document.body.append(player);
+        await until(() => frameOf(player)?.isConnected);
+        posterOf(player).querySelector("button").focus();
+        release();
+
+        await until(async () => (await player.state()).servers.some((server) => !server.up));
+        const focused = frameOf(player).contentDocument.activeElement;
+        same("the focus", focused.dataset.command, "figure");"#;
+    run(browser, body)
+}
+
+/// The player's folder is on the page's origin, but is not that of the element's script.
+fn upload(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        await import("/raft-playground.js");
+        holdModule();
+        const figure = FIGURE.replace("src=", "player=/some/folder/ src=/some/folder/");
+
+        let headers;
+        let reads = 0;
+        const answers = [];
+        const serve = async (request) => {
+            const response = await request();
+            const html = await response.text();
+            return { ok: true, url: response.url, headers, text: async () => (reads++, html) };
+        };
+        intercept(/figure\.html/, (request) => (answers.push(serve(request)), answers.at(-1)));
+
+        const page = { "Content-Type": "text/html" };
+        for (const inert of [
+            { "Content-Type": "text/plain" },
+            { ...page, "Content-Disposition": "attachment" },
+            { ...page, "Content-Security-Policy": "sandbox" },
+        ]) {
+            headers = new Headers(inert);
+            const [player] = mount(figure);
+            await until(() => answers.length);
+            await answers.pop();
+            player.remove();
+        }
+
+        headers = new Headers(page);
+        const [player] = mount(figure);
+        await until(() => posterOf(player));
+        same("the posters that were read", reads, 1);
+        player.remove();"#;
+    run(browser, body)
+}
+
 fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let folder = server.other_origin_url("cdn/");
     let body = format!(
@@ -139,7 +201,7 @@ fn untrusted(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         let requests = 0;
         intercept(/figure\.html|\.css/, (request) => (requests++, request()));
 
-        const inline = "<div data-poster-height=482 hidden></div>";
+        const inline = "<script type=text/html data-poster-height=482></script>";
         for (const element of [
             "src={other}figures/election.raft player={other}>",
             "src={other}figures/election.raft>",

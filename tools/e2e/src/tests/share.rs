@@ -59,7 +59,8 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let link = link.as_str().unwrap_or_default();
 
     let read_frame_url = r"
-        const code = document.querySelector('[data-part=frame-code]').value;
+        // This page's policy would object to the style, even in a document that is only parsed.
+        const code = document.querySelector('[data-part=frame-code]').value.replace('style=', 'x=');
         const page = new DOMParser().parseFromString(code, 'text/html');
         return page.querySelector('iframe').src;";
     let frame_url = browser.run(read_frame_url)?;

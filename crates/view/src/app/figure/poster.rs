@@ -75,9 +75,8 @@ fn picture(run: &Run, class: &str, width: f64, height: usize) -> String {
         has_captions: false,
         css_prefix: "f",
     };
-    let drawing = record(run.fork(), &options)
-        .expect("only an animation can be too long")
-        .markup;
+    // Only an animation can fail, by being too long.
+    let drawing = record(run.fork(), &options).map_or(String::new(), |still| still.markup);
     format!(
         r#"<svg class="cluster {class}" viewBox="0 0 {width} {height}" height="{height}" aria-hidden="true" translate="no">{drawing}</svg>"#
     )
