@@ -31,7 +31,11 @@ type persister interface {
 }
 
 // record is the contents of a Persister.
-type record struct{ State, Snapshot []byte }
+type record struct {
+	State, Snapshot []byte
+	// Erased is the index of the last snapshot that the Persister has held, if it now holds none.
+	Erased uint64 `json:",omitempty"`
+}
 
 // position identifies a log entry.
 type position struct{ index, term uint64 }
@@ -47,6 +51,8 @@ type server struct {
 	made      chan struct{}
 	persister persister
 	saved     record
+	// lastStored is the index of the last snapshot that was seen in the Persister, even before a restart.
+	lastStored uint64
 
 	// applied is the service's last applied index. A snapshot may move it back, which the lab allows, so
 	// highest has the last one that was reported.
@@ -89,6 +95,7 @@ func newServer(l *lab, node *sim.Node, setup *raftworks.Setup) *server {
 	}
 	s.persister = reflect.New(reflect.TypeOf(l.Make).In(persisterParameter).Elem()).Interface().(persister)
 	node.Atomically(s.fillPersister)
+	s.lastStored = s.saved.Erased
 
 	s.restore(s.learnSnapshot(s.saved.Snapshot).index)
 	return s
@@ -119,6 +126,12 @@ func (s *server) Start() {
 	go s.runService()
 
 	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), s.applyCh})[0].Interface()
+	if s.lab.layout.log != nil && s.saved.Erased > 0 {
+		if base, _ := s.lab.layout.log.read(s); base > 0 {
+			s.checkNotErased(fmt.Sprintf("restarted with a log that starts after index %d", base))
+		}
+	}
+
 	bind(&s.getState, s.raft, "GetState")
 	bind(&s.start, s.raft, "Start")
 	close(s.made)
@@ -169,6 +182,9 @@ func (s *server) call(to uint64, method string, args, reply any) bool {
 	request := sim.Message{Method: name, Name: name, Body: encode(args)}
 	request.Info = s.lab.describeMessage(call{method: name, args: args, reply: reply})
 	s.save()
+	if request.Info["type"] == "InstallSnapshot" && !bytes.Contains(request.Body, []byte(snapshotMagic)) {
+		s.checkNotErased("sent " + name + " without a snapshot")
+	}
 
 	response, ok := s.node.Call(to, request, s.callTimeout())
 	if ok {
@@ -196,7 +212,7 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 	args := reflect.New(method.Type().In(0))
 	decode(request.Body, args.Interface())
 	// gob copies bytes unchanged, so this finds a snapshot wherever the arguments keep it.
-	s.learnSnapshot(request.Body)
+	offered := s.learnSnapshot(request.Body)
 
 	// The handler may change its arguments.
 	original := shallowCopy(args.Elem().Interface())
@@ -204,9 +220,34 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 	method.Call([]reflect.Value{args.Elem(), reply})
 
 	response := sim.Message{Name: request.Method + " reply", Body: encode(reply.Interface())}
-	response.Info = s.lab.describeMessage(call{method: request.Method, args: original, reply: reply.Interface(), isReply: true})
+	served := call{method: request.Method, args: original, reply: reply.Interface(), isReply: true}
+	response.Info = s.lab.describeMessage(served)
+	if response.Info["type"] == "InstallSnapshotReply" && s.acknowledges(offered, served) {
+		response.Info["match_index"] = offered.index
+	}
 	s.save()
 	return response, true
+}
+
+// acknowledges returns whether a reply to InstallSnapshot promises that the snapshot is durable. It does if
+// the server has replaced its log with the snapshot by now. A solution that waits for CondInstallSnapshot
+// usually replies before that, and so promises nothing.
+func (s *server) acknowledges(offered position, served call) bool {
+	log := s.lab.layout.log
+	m := s.lab.rpcOf(&served).read(&served)
+	isRefused := m.number("replyTerm") > m.number("term")
+	if log == nil || isRefused || offered.index <= s.state.SnapshotIndex {
+		return false
+	}
+	if base, _ := log.read(s); base != offered.index {
+		return false
+	}
+
+	// Another goroutine may have replaced the log, and be about to persist it. GetState waits for its lock.
+	if s.learnSnapshot(s.persisted().Snapshot).index < offered.index {
+		s.getState()
+	}
+	return true
 }
 
 // shallowCopy copies a struct, or the one that a pointer refers to.
@@ -214,8 +255,30 @@ func shallowCopy(value any) any { return reflect.Indirect(reflect.ValueOf(value)
 
 // persisted returns what the solution has passed to its Persister.
 func (s *server) persisted() (current record) {
-	s.node.Atomically(func() { current = record{s.persister.ReadRaftState(), s.persister.ReadSnapshot()} })
+	s.node.Atomically(func() {
+		current = record{State: s.persister.ReadRaftState(), Snapshot: s.persister.ReadSnapshot()}
+	})
+
+	if len(current.Snapshot) == 0 {
+		current.Erased = s.lastStored
+	} else {
+		s.lastStored = s.learnSnapshot(current.Snapshot).index
+	}
 	return current
+}
+
+var erasureAdvice = []string{
+	"Why it matters: The snapshot is the only copy of the entries that the log has dropped.",
+	"Related rule: Save replaces both the Raft state and the snapshot, so every call must pass the current",
+	"snapshot. The skeleton's `Save(raftstate, nil)` is right only until there are snapshots.",
+}
+
+// checkNotErased stops the server if it has erased its snapshot, which explains the symptom.
+func (s *server) checkNotErased(symptom string) {
+	if index := s.persisted().Erased; index > 0 {
+		const format = "the server %s, and a call of Save has erased the snapshot up to index %d from its Persister"
+		s.node.Fail(fmt.Sprintf(format, symptom, index), nil, erasureAdvice)
+	}
 }
 
 // save copies the Persister to the disk if it has changed, and holds back the rest of the step until that
@@ -230,7 +293,7 @@ func (s *server) save() {
 		return
 	}
 
-	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot)}
+	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot), current.Erased}
 	if s.lab.parts.persistence {
 		s.node.Persist(s.saved)
 	}
@@ -293,6 +356,8 @@ func (s *server) takeSnapshot(last position) {
 	data = binary.BigEndian.AppendUint64(data, last.index)
 	data = binary.BigEndian.AppendUint64(data, last.term)
 	raft.Snapshot(int(last.index), data)
+	// Look now, because the next call of Save may erase the snapshot before anything leaves the server.
+	s.persisted()
 }
 
 // snapshotMagic begins each snapshot. Its last index and term follow, in 8 bytes each.
@@ -331,6 +396,9 @@ func (s *server) installSnapshot(message reflect.Value, sender sim.Sender) {
 	}
 
 	if actual := s.learnSnapshot(data).index; int64(actual) != index {
+		if len(data) == 0 {
+			s.checkNotErased(fmt.Sprintf("has no data for its snapshot up to index %d", index))
+		}
 		text := fmt.Sprintf("the reader of applyCh got a snapshot with SnapshotIndex %d, but its data ends at index %d", index, actual)
 		s.node.Fail(text, sender, nil)
 	}

@@ -130,7 +130,8 @@ pub(crate) struct BuildArguments {
 pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     // For this command, clap stores the required PACKAGE as the only word of `command`.
     let package = PathBuf::from(&arguments.fuzz.program.command[0]);
-    let mut result = fuzz_package(&package, &mut arguments);
+    let print_description = |text: &str| wrap(text).lines().for_each(status);
+    let mut result = fuzz_package(&package, &mut arguments, print_description);
 
     // A lab whose log cannot be read can still be tested, with fewer checks.
     if let Err(error) = &result
@@ -138,15 +139,23 @@ pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     {
         warning(reason);
         arguments.lab.fields.push("log=none".to_owned());
-        result = fuzz_package(&package, &mut arguments);
+        // The new description would only cite this option, which the user has not given.
+        result = fuzz_package(&package, &mut arguments, |_| print_description(WITHOUT_LOG));
     }
     result.map_err(raftworks_go::with_advice)
 }
 
-fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, String> {
+const WITHOUT_LOG: &str = "Starting again without the log, so Log Matching and the other rules \
+    about entries are not checked.";
+
+fn fuzz_package(
+    package: &Path,
+    arguments: &mut FuzzArguments,
+    on_description: impl Fn(&str),
+) -> Result<u8, String> {
     let program = build_program(package, &arguments.lab)?;
     let description = program.describe()?;
-    wrap(&description.text).lines().for_each(status);
+    on_description(&description.text);
 
     arguments.fuzz.program.has_unchecked_rpcs = description.has_unchecked_rpcs;
     arguments.fuzz.program.command = vec![program.path().into()];
