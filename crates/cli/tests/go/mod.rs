@@ -721,6 +721,100 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let lab = lab.with("r.host.DeliverSnapshot", "go r.host.DeliverSnapshot");
         assert_says(&lab.expect(1, &format!("{fuzz} 3..4")), &["applyCh got"]);
     }
+
+    const TEN_SEEDS: &str = "raftworks go fuzz . --shrink-time-limit 1s --seeds 0..10";
+    /// The end of the handler of InstallSnapshot.
+    const STORES_SNAPSHOT: &str = "index, image.Data, index\n\t\tr.store()";
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn acknowledging_a_snapshot_without_persisting_it_fails() {
+        let lab = Lab::with_flaw("none").with(STORES_SNAPSHOT, "index, image.Data, index");
+        assert_says(&lab.expect(1, TEN_SEEDS), &["Ack Durable"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn installing_in_cond_install_snapshot_passes() {
+        const INSTALL: &str =
+            "func (rf *Raft) CondInstallSnapshot(term, index int, data []byte) (isNew bool) {
+            r := rf.Replica
+            r.exclusively(func() {
+                if isNew = index > r.commitIndex; !isNew {
+                    return
+                }
+                var kept []Entry
+                if index < r.lastIndex() && r.termAt(index) == term {
+                    kept = r.log[index+1-r.base:]
+                }
+                r.log = append([]Entry{{Term: term}}, kept...)
+                r.base, r.snapshot, r.commitIndex, r.applied = index, data, index, index
+                r.store()
+            })
+            return isNew
+        }";
+        const STUB: &str = "func (rf *Raft) CondInstallSnapshot(term, index int, data []byte) bool { return true }";
+        const HANDLER: &str = "func (r *Replica) OnImage(image *Image, result *BatchResult) {";
+
+        // The handler only passes the snapshot on, and replies before or after the service has it.
+        for start in ["go ", ""] {
+            let handler = format!(
+                "{HANDLER}
+                r.exclusively(func() {{ result.Success = r.acceptLeader(image.Term, result) }})
+                if result.Success {{
+                    {start}r.host.DeliverSnapshot(image.LastIncludedIndex, image.LastIncludedTerm, image.Data)
+                }}
+                }}
+
+                func (r *Replica) unused(image *Image, result *BatchResult) {{"
+            );
+            let lab = Lab::new(2021, "mutex", "none")
+                .with(STUB, INSTALL)
+                .with(HANDLER, &handler);
+            let report = lab.expect(0, "raftworks go fuzz . --seeds 0..40");
+            assert_says(&report, &["D (snapshots)", "log=Replica.log"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn refusing_every_request_below_the_snapshot_fails() {
+        let check = "if previous > r.lastIndex() ||";
+        let refusal = "if previous < r.base { result.Next = previous + 1; return }";
+        let lab = Lab::with_flaw("none").with(check, &format!("{refusal}\n{check}"));
+        assert_says(&lab.expect(1, TEN_SEEDS), &["FAILED: Liveness"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_save_that_erases_the_snapshot_is_named() {
+        let lab = Lab::with_flaw("none").with_edits(&[
+            (
+                "Store(buffer.Bytes(), r.snapshot)",
+                "Store(buffer.Bytes(), nil)",
+            ),
+            (
+                STORES_SNAPSHOT,
+                "index, image.Data, index\nr.storeWithSnapshot()",
+            ),
+            (
+                "} else {\n\t\t\tr.store()\n\t\t}\n\t})\n}\n\nfunc (r *Replica) runApplier",
+                "} else {\nr.storeWithSnapshot()\n}\n})\n}\n\n\
+              func (r *Replica) storeWithSnapshot() {\n\
+              r.store()\nstate, _ := r.host.Load()\nr.host.Store(state, r.snapshot)\n}\n\n\
+              func (r *Replica) runApplier",
+            ),
+        ]);
+        let check = |lab: &Lab, options: &str| {
+            let report = lab.expect(1, &format!("{TEN_SEEDS} {options}"));
+            assert_says(&report, &["a call of Save has erased the snapshot"]);
+            for wrong in ["applyCh got", "overtake", "log=none", "fields disagree"] {
+                assert!(!report.contains(wrong), "{report}");
+            }
+        };
+        check(&lab, "");
+        check(&lab, "--public-api");
+    }
 }
 
 mod campaign {

@@ -23,6 +23,8 @@ pub(super) fn opening(implementation: &External, seed: u64) -> Option<Scenario> 
         1 if declared.reads => include_str!("../../openings/new-leader-read.raft"),
         2 if declared.snapshots => include_str!("../../openings/conflicting-suffix.raft"),
         3 if declared.snapshots => include_str!("../../openings/apply-order.raft"),
+        // With this seed, no crash after the opening happens to rescue the follower.
+        6 if declared.snapshots => include_str!("../../openings/follower-compacts-first.raft"),
         19 => include_str!("../../openings/leader-returns.raft"),
         _ => return None,
     };
