@@ -75,9 +75,9 @@ fn random_scenario(seed: u64) -> String {
     let mut rng = Rng::new(seed);
     let servers = rng.between(4, 6);
     let voters = rng.between(2, servers - 1);
-    let list = |ids: Range<u64>| ids.map(|id| format!(" {id}")).collect::<String>();
+    let list = |ids: Range<u64>| ids.map(|id| id.to_string()).collect::<Vec<_>>().join(" ");
     let mut text = format!(
-        "seed {seed}\nservers {servers}\nlatency 2ms\nmembers{} learners{}\n\
+        "seed {seed}\nservers {servers}\nlatency 2ms\nmembers {} learners {}\n\
          option catch-up off\nat 10ms campaign 1\n",
         list(1..voters + 1),
         list(voters + 1..servers + 1),

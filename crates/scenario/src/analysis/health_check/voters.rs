@@ -161,7 +161,7 @@ impl<'a> Voters<'a> {
 
         let works = |id| self.works(id, contribution);
         let mut configurations = self.analysis.configurations(contribution, &works);
-        // Voters that are not allowed to campaign are a majority all the same, so no note may say
+        // Voters that are not allowed to campaign are a majority anyway, so no note may say
         // that there is none.
         for host in self.world.hosts() {
             if !host.node().config().campaigns && works(host.id()) {
