@@ -33,7 +33,7 @@ type persister interface {
 // record is the contents of a Persister.
 type record struct {
 	State, Snapshot []byte
-	// Erased is the index of the last snapshot that the Persister has held, if it now holds none.
+	// Erased is the index of the snapshot that the Persister should hold, if it holds none.
 	Erased uint64 `json:",omitempty"`
 }
 
@@ -247,6 +247,14 @@ func (s *server) acknowledges(offered position, served call) bool {
 	if s.learnSnapshot(s.persisted().Snapshot).index < offered.index {
 		s.getState()
 	}
+
+	// The simulator checks the promise, unless a sync of the state makes it take the whole log as durable.
+	current := s.persisted()
+	if s.learnSnapshot(current.Snapshot).index < offered.index && !bytes.Equal(current.State, s.saved.State) {
+		symptom := fmt.Sprintf("acknowledged the snapshot up to index %d", offered.index)
+		s.checkNotErased(symptom)
+		s.node.Fail("the server "+symptom+", but has passed only its Raft state to the Persister", nil, erasureAdvice[:1])
+	}
 	return true
 }
 
@@ -276,7 +284,7 @@ var erasureAdvice = []string{
 // checkNotErased stops the server if it has erased its snapshot, which explains the symptom.
 func (s *server) checkNotErased(symptom string) {
 	if index := s.persisted().Erased; index > 0 {
-		const format = "the server %s, and a call of Save has erased the snapshot up to index %d from its Persister"
+		const format = "the server %s, and a call of Save has erased or omitted the snapshot up to index %d"
 		s.node.Fail(fmt.Sprintf(format, symptom, index), nil, erasureAdvice)
 	}
 }
@@ -355,9 +363,14 @@ func (s *server) takeSnapshot(last position) {
 	data := []byte(snapshotMagic)
 	data = binary.BigEndian.AppendUint64(data, last.index)
 	data = binary.BigEndian.AppendUint64(data, last.term)
+	sizeBefore := len(s.persisted().State)
 	raft.Snapshot(int(last.index), data)
-	// Look now, because the next call of Save may erase the snapshot before anything leaves the server.
-	s.persisted()
+
+	// Look now, because the next call of Save may erase the snapshot before anything leaves the server. If
+	// one has done so already, only the shorter log shows that there was a snapshot.
+	if after := s.persisted(); len(after.Snapshot) == 0 && len(after.State) < sizeBefore {
+		s.lastStored = last.index
+	}
 }
 
 // snapshotMagic begins each snapshot. Its last index and term follow, in 8 bytes each.

@@ -731,6 +731,14 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     fn acknowledging_a_snapshot_without_persisting_it_fails() {
         let lab = Lab::with_flaw("none").with(STORES_SNAPSHOT, "index, image.Data, index");
         assert_says(&lab.expect(1, TEN_SEEDS), &["Ack Durable"]);
+
+        // This one persists its trimmed log, together with the old snapshot.
+        let store_state = "index, image.Data, index
+            _, r.snapshot = r.host.Load()
+            r.store()
+            r.snapshot = image.Data";
+        let lab = lab.with("index, image.Data, index", store_state);
+        assert_says(&lab.expect(1, TEN_SEEDS), &["only its Raft"]);
     }
 
     #[test]
@@ -807,13 +815,17 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         ]);
         let check = |lab: &Lab, options: &str| {
             let report = lab.expect(1, &format!("{TEN_SEEDS} {options}"));
-            assert_says(&report, &["a call of Save has erased the snapshot"]);
+            assert_says(&report, &["Save has erased or omitted"]);
             for wrong in ["applyCh got", "overtake", "log=none", "fields disagree"] {
                 assert!(!report.contains(wrong), "{report}");
             }
         };
         check(&lab, "");
         check(&lab, "--public-api");
+
+        // As with `defer rf.persist()`, the snapshot is gone before `Snapshot` returns.
+        let store = "r.host.Store(state, r.snapshot)";
+        check(&lab.with(store, &format!("{store}\nr.store()")), "");
     }
 }
 
