@@ -157,6 +157,15 @@ fn a_report_after_a_violation_assumes_no_single_history() {
         assert!(!rows.concat().contains("non-member"), "{output}");
     }
 
+    // The others have committed the configuration that adds S4, which has not heard of it.
+    let output = explain(
+        "servers 4; members 1 2 3; until 3s; option catch-up off; at 10ms campaign 1; \
+         at 400ms isolate 4; at 500ms add voter 4; at 800ms wipe 2; at 900ms restart 2; \
+         at 901ms campaign 2",
+    );
+    assert_says(&output, &["FAILED"]);
+    assert!(!output.contains("non-member"), "{output}");
+
     // Two servers have different entries of the same index and term.
     let output = report("leader-appends");
     assert_says(&output, &["Logs and values: "]);
@@ -164,6 +173,19 @@ fn a_report_after_a_violation_assumes_no_single_history() {
         !output.contains("no conflicts") && !output.contains("values: agree"),
         "{output}"
     );
+}
+
+#[test]
+fn an_outage_counts_the_voters_again_when_a_configuration_arrives() {
+    let output = explain(
+        "servers 5; members 1 2 3 4 learners 5; option catch-up off; until 2s; \
+         at 10ms campaign 1; at 400ms crash 4; at 500ms add voter 5; at 503ms crash 1",
+    );
+    let lines = [
+        "0.503 s  S1 and S4 are down. Two of four voters are running.",
+        "0.509 s  S1 and S4 are down.\n",
+    ];
+    assert_says(&output, &lines);
 }
 
 #[test]

@@ -155,13 +155,15 @@ fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
         return "up";
     }
 
+    let role_in = |configuration| member_role(configuration, host.id());
+    let mut membership = effective_configuration(world).map(role_in);
     // After a violation, servers can each have committed another configuration.
-    let configuration = if world.violations().is_empty() {
-        effective_configuration(world)
-    } else {
-        Some(host.node().configuration())
-    };
-    let membership = configuration.map(|members| member_role(members, host.id()));
+    if !world.violations().is_empty() && membership != Some(MemberRole::Voter) {
+        let own = role_in(host.node().configuration());
+        if own != MemberRole::NonMember {
+            membership = Some(own);
+        }
+    }
     match (host.node().role(), membership) {
         (Role::Follower, Some(MemberRole::Learner)) => "learner",
         (Role::Follower, Some(MemberRole::NonMember)) => "non-member",

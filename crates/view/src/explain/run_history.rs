@@ -113,7 +113,8 @@ impl RunHistory {
         self.observe_snapshots(world);
     }
 
-    /// Returns the conditions at the start of `outage`, and after each change of the faults in it.
+    /// Returns the conditions at the start of `outage`, and after each change of the faults or the
+    /// number of voters in it.
     pub fn conditions_during(&self, outage: Outage) -> Vec<Conditions> {
         let begun = self
             .conditions
@@ -124,10 +125,14 @@ impl RunHistory {
             if outage.end.is_some_and(|end| end <= conditions.time) {
                 break;
             }
-            if during
-                .last()
-                .is_none_or(|last| last.faults != conditions.faults)
-            {
+            // A configuration that was in flight can change the number of voters without any fault.
+            let is_outdated = |claim: &Claim| {
+                matches!(claim, Claim::Running { .. }) && !conditions.obstacles.contains(claim)
+            };
+            let has_changed = during.last().is_none_or(|last| {
+                last.faults != conditions.faults || last.obstacles.iter().any(is_outdated)
+            });
+            if has_changed {
                 during.push(Conditions {
                     time: conditions.time.max(outage.start),
                     ..conditions.clone()
