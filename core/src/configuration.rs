@@ -319,6 +319,19 @@ fn disjoint(
     (left.len() == first_size && right.len() == second_size).then_some(DisjointQuorums(left, right))
 }
 
+/// Adds the sorted `ids` to the sorted list `all`, without duplicates.
+fn merge_sorted(all: &mut Vec<ServerId>, ids: &[ServerId]) {
+    if all.is_empty() {
+        *all = ids.to_vec();
+        return;
+    }
+    for &id in ids {
+        if let Err(slot) = all.binary_search(&id) {
+            all.insert(slot, id);
+        }
+    }
+}
+
 fn sorted_ids(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     let mut sorted: Vec<ServerId> = Vec::with_capacity(ids.len());
     for id in ids {
@@ -487,11 +500,8 @@ impl Configuration {
     /// Merges all voters and learners into the sorted list `all`.
     pub(crate) fn add_all_to(&self, all: &mut Vec<ServerId>) {
         for members in self.sets() {
-            for &id in members.voters.iter().chain(&members.learners) {
-                if let Err(slot) = all.binary_search(&id) {
-                    all.insert(slot, id);
-                }
-            }
+            merge_sorted(all, &members.voters);
+            merge_sorted(all, &members.learners);
         }
     }
 
