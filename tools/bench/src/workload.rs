@@ -32,7 +32,8 @@ pub struct Workload {
 pub enum WorkloadKind {
     /// Proposes `batch` commands of `bytes` bytes each, and waits until the leader applies them.
     Commit { batch: usize, bytes: usize },
-    /// Elects servers 1 and 2 alternately.
+    /// Elects servers 1 and 2 alternately, and commits one command each time. Without the command,
+    /// a library that appends no entry after an election would do less work than the others.
     Election,
     /// Runs one heartbeat round.
     Idle,
@@ -88,7 +89,7 @@ pub const WORKLOADS: [Workload; 13] = [
     ),
     Workload {
         name: "election-3",
-        description: "election, 3 servers",
+        description: "election and first commit, 3 servers",
         servers: 3,
         kind: WorkloadKind::Election,
         iterations: 2_000,
@@ -96,7 +97,7 @@ pub const WORKLOADS: [Workload; 13] = [
     },
     Workload {
         name: "election-5",
-        description: "election, 5 servers",
+        description: "election and first commit, 5 servers",
         servers: 5,
         kind: WorkloadKind::Election,
         iterations: 2_000,
@@ -170,6 +171,11 @@ pub fn run_iteration<L: Library>(cluster: &mut L, kind: WorkloadKind, iteration:
         WorkloadKind::Election => {
             let id = if cluster.is_leader(1) { 2 } else { 1 };
             elect(cluster, id);
+
+            let before = cluster.applied(id);
+            cluster.propose(id, 1, FILL_COMMAND_BYTES);
+            cluster.deliver_all();
+            assert!(cluster.applied(id) > before, "{}", L::NAME);
 
             if iteration % ELECTIONS_PER_COMPACTION == 0 {
                 compact(cluster);
