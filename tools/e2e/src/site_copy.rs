@@ -11,15 +11,22 @@ impl SiteCopy {
     pub(crate) fn new(folder: &Path, name: &str) -> TestResult<SiteCopy> {
         let unique = format!("raftworks-{name}-{}", std::process::id());
         let copy = SiteCopy(std::env::temp_dir().join(unique));
-        std::fs::create_dir_all(&copy.0).map_err(|error| error.to_string())?;
+        copy.add(folder, "")?;
+        Ok(copy)
+    }
 
-        let files = std::fs::read_dir(folder).map_err(|error| error.to_string())?;
+    /// Copies the files in the subdirectory `path` of `site`.
+    pub(crate) fn add(&self, site: &Path, path: &str) -> TestResult {
+        let target = self.0.join(path);
+        std::fs::create_dir_all(&target).map_err(|error| error.to_string())?;
+
+        let files = std::fs::read_dir(site.join(path)).map_err(|error| error.to_string())?;
         // Skip subdirectories such as the book, which is not part of the playground.
         for file in files.flatten().filter(|file| file.path().is_file()) {
-            let to = copy.0.join(file.file_name());
+            let to = target.join(file.file_name());
             std::fs::copy(file.path(), to).map_err(|error| error.to_string())?;
         }
-        Ok(copy)
+        Ok(())
     }
 
     pub(crate) fn folder(&self) -> &Path {

@@ -223,11 +223,10 @@ fn old_browser(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         ("import.meta.url", "(CSSStyleSheet = Node, import.meta.url)"),
         ("CSSStyleSheet = Node", "?"),
     ];
+    copy.add(server.folder(), "questions/two-leaders")?;
     for (old, new) in faults {
         copy.replace("raft-playground.js", old, new)?;
-        // The browser has no earlier script of a new origin in its cache.
-        let fresh = TestServer::start(copy.folder())?;
-        visit(browser, &fresh, "questions/two-leaders/")?;
+        visit(browser, &own, "questions/two-leaders/")?;
         browser.wait("the figure's message", blames_browser)?;
     }
     browser.take_console_errors().map(drop)
