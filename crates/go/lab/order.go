@@ -47,7 +47,7 @@ func (s *server) remember(m applyMessage) {
 // failOrder stops the server because of a command that is not the next one.
 func (s *server) failOrder(command applyMessage) {
 	if len(s.history) == 0 && s.applied == 0 {
-		s.checkNotErased(fmt.Sprintf("restarted and skipped the commands before index %d", command.index))
+		s.checkNotErased("skipped commands after a restart")
 	}
 
 	lines := []string{s.explainOrder(command.index), "The last messages on applyCh, oldest first:"}

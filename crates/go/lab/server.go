@@ -128,7 +128,7 @@ func (s *server) Start() {
 	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), s.applyCh})[0].Interface()
 	if s.lab.layout.log != nil && s.saved.Erased > 0 {
 		if base, _ := s.lab.layout.log.read(s); base > 0 {
-			s.checkNotErased(fmt.Sprintf("restarted with a log that starts after index %d", base))
+			s.checkNotErased("restarted with a trimmed log")
 		}
 	}
 
@@ -251,7 +251,7 @@ func (s *server) acknowledges(offered position, served call) bool {
 	// The simulator checks the promise, unless a sync of the state makes it take the whole log as durable.
 	current := s.persisted()
 	if s.learnSnapshot(current.Snapshot).index < offered.index && !bytes.Equal(current.State, s.saved.State) {
-		symptom := fmt.Sprintf("acknowledged the snapshot up to index %d", offered.index)
+		const symptom = "acknowledged a snapshot"
 		s.checkNotErased(symptom)
 		s.node.Fail("the server "+symptom+", but has passed only its Raft state to the Persister", nil, erasureAdvice[:1])
 	}
@@ -283,9 +283,8 @@ var erasureAdvice = []string{
 
 // checkNotErased stops the server if it has erased its snapshot, which explains the symptom.
 func (s *server) checkNotErased(symptom string) {
-	if index := s.persisted().Erased; index > 0 {
-		const format = "the server %s, and a call of Save has erased or omitted the snapshot up to index %d"
-		s.node.Fail(fmt.Sprintf(format, symptom, index), nil, erasureAdvice)
+	if s.persisted().Erased > 0 {
+		s.node.Fail("a call of Save has erased or omitted the snapshot, and the server "+symptom, nil, erasureAdvice)
 	}
 }
 
@@ -410,7 +409,7 @@ func (s *server) installSnapshot(message reflect.Value, sender sim.Sender) {
 
 	if actual := s.learnSnapshot(data).index; int64(actual) != index {
 		if len(data) == 0 {
-			s.checkNotErased(fmt.Sprintf("has no data for its snapshot up to index %d", index))
+			s.checkNotErased("has no data for its snapshot")
 		}
 		text := fmt.Sprintf("the reader of applyCh got a snapshot with SnapshotIndex %d, but its data ends at index %d", index, actual)
 		s.node.Fail(text, sender, nil)

@@ -541,10 +541,11 @@ fn lost_snapshot_gets_no_invented_term() {
         "data, _ := r.host.Load(); var snapshot []byte",
     );
 
-    // The search continues without the log, and finds the bug through `applyCh`.
+    // The next call of Save erases the snapshot, and with it the term at the start of the log.
     let search = "raftworks go fuzz . --seeds 0..40 --shrink-time-limit 1s";
-    let phrases = ["no snapshot with that index was seen", "reader of applyCh"];
-    assert_says(&lab.expect(1, search), &phrases);
+    let report = lab.expect(1, search);
+    assert_says(&report, &["Save has erased or omitted"]);
+    assert!(!report.contains("Log Matching"), "{report}");
 }
 
 #[test]
