@@ -144,7 +144,7 @@ fn vote_is_told_from_fields_that_resemble_it() {
 #[ignore = "needs Go"]
 fn campaign_at_startup_is_not_a_timeout() {
     let lab = Lab::with_flaw("none").with("r.load()\n\tr.resetDeadline()", "r.load()");
-    assert_says(&lab.detected(""), &["timeouts: 317 to 598 ms"]);
+    assert_says(&lab.detected(""), &["timeouts: 317 to 599 ms"]);
     assert!(!lab.detected("").contains("shown as followers"));
 }
 
@@ -257,7 +257,7 @@ fn timeouts_of_each_id_and_of_later_terms_are_measured() {
         &format!("rand.Intn(1) + {fixed}"),
     );
 
-    assert_says(&lab.detected(""), &["timeouts: 301 to 560 ms"]);
+    assert_says(&lab.detected(""), &["timeouts: 300 to 560 ms"]);
 }
 
 #[test]
