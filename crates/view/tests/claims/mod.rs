@@ -75,6 +75,15 @@ const REGRESSION_SEEDS: &[u64] = &[
     73_427,
     // The oracle compared the indexes of two logs that had diverged.
     59_217,
+    // A disk fault was said to leave no majority, although the leader could replicate a new one.
+    2_546,
+    3_363,
+    // The oracle went by the configuration of a server that may not campaign.
+    1_134,
+    1_716,
+    2_544,
+    2_562,
+    3_208,
 ];
 
 /// The results of checking some runs.

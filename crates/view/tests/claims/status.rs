@@ -250,8 +250,8 @@ fn host(world: &ScenarioWorld, id: ServerId) -> &Host {
     world.host(id).unwrap()
 }
 
-/// Returns the configurations of the leaders, of the most up-to-date log, and of the most
-/// up-to-date logs of the running servers.
+/// Returns the configurations of the leaders and of the most up-to-date logs: among all servers,
+/// the running ones, those that may campaign, and those that could win an election.
 pub(crate) fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuration> {
     let hosts = || {
         world
@@ -260,12 +260,24 @@ pub(crate) fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuratio
             .filter(|host| host.node().configuration().members().is_some())
     };
     let last = |host: &Host| host.node().log().last();
-    let newest = hosts().map(last).max();
-    let newest_running = hosts().filter(|host| host.is_running()).map(last).max();
+    let running = || hosts().filter(|host| host.is_running());
+    let candidates = || running().filter(|host| host.node().may_campaign());
+    let can_win = |candidate: &&Host| {
+        let would_vote = |id| {
+            let voter = host(world, id);
+            voter.is_running() && last(voter) <= last(candidate)
+        };
+        candidate.node().configuration().is_quorum(would_vote)
+    };
+
+    let newest = [
+        hosts().map(last).max(),
+        running().map(last).max(),
+        candidates().map(last).max(),
+        candidates().filter(can_win).map(last).max(),
+    ];
     hosts()
-        .filter(|host| {
-            host.node().is_leader() || [newest, newest_running].contains(&Some(last(host)))
-        })
+        .filter(|host| host.node().is_leader() || newest.contains(&Some(last(host))))
         .map(|host| host.node().configuration())
         .collect()
 }

@@ -241,6 +241,17 @@ mod tests {
     }
 
     #[test]
+    fn leader_with_a_faulty_disk_can_still_replicate_its_configuration() {
+        // Only the leader knows that server 3 has become a voter.
+        let promoting = "servers 3; members 1 2 learners 3; option catch-up off; \
+                         at 1999ms add voter 3";
+        assert_eq!(note(promoting, "crash 1"), NO_MAJORITY);
+        assert_eq!(note(promoting, "disk 1 full"), None);
+        assert_eq!(note(promoting, "disk 1 stuck"), None);
+        assert_eq!(note(promoting, "disk 1 2 full"), NO_MAJORITY);
+    }
+
+    #[test]
     fn names_flexible_and_joint_quorums() {
         let lost = |kind| Some(HealthNote::LeavesNo(kind));
         let flexible = "servers 5; members 1 2 3 4 5 quorums 4 2";

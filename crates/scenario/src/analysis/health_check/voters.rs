@@ -20,6 +20,7 @@ pub(super) struct Voters<'a> {
     change: Option<(ServerId, Configuration)>,
     /// The servers that are counted as neither voting nor storing entries.
     pub(super) stopped: Vec<ServerId>,
+    stuck_disks: Vec<ServerId>,
     full_disks: Vec<ServerId>,
     /// The links that the actions cut or restore. The last entry for a link counts.
     links: Vec<LinkState>,
@@ -46,6 +47,7 @@ impl<'a> Voters<'a> {
             analysis: QuorumAnalysis::new(world),
             change: None,
             stopped: Vec::new(),
+            stuck_disks: Vec::new(),
             full_disks: Vec::new(),
             links: Vec::new(),
         }
@@ -62,13 +64,11 @@ impl<'a> Voters<'a> {
             Action::Crash(_)
             | Action::Pause(_)
             | Action::Wipe(_)
-            | Action::Fault(
-                Fault::Crash { .. }
-                | Fault::Disk {
-                    fault: DiskFault::Stuck,
-                    ..
-                },
-            ) => self.stopped.extend(targets),
+            | Action::Fault(Fault::Crash { .. }) => self.stopped.extend(targets),
+            Action::Fault(Fault::Disk {
+                fault: DiskFault::Stuck,
+                ..
+            }) => self.stuck_disks.extend(targets),
             Action::Fault(Fault::Disk {
                 fault: DiskFault::Full,
                 ..
@@ -125,7 +125,7 @@ impl<'a> Voters<'a> {
     }
 
     fn works(&self, id: ServerId, contribution: Contribution) -> bool {
-        if self.stopped.contains(&id) {
+        if self.stopped.contains(&id) || self.stuck_disks.contains(&id) {
             return false;
         }
         // A server with a full disk can still vote.
@@ -161,10 +161,13 @@ impl<'a> Voters<'a> {
 
         let works = |id| self.works(id, contribution);
         let mut configurations = self.analysis.configurations(contribution, &works);
-        // Voters that are not allowed to campaign are a majority anyway, so no note may say
-        // that there is none.
         for host in self.world.hosts() {
-            if !host.node().config().campaigns && works(host.id()) {
+            // Voters that are not allowed to campaign are a majority anyway, so no note may say
+            // that there is none.
+            let only_votes = !host.node().config().campaigns && works(host.id());
+            // A leader whose disk takes no more entries can still replicate its configuration.
+            let leads = host.is_leader() && host.is_running() && !self.stopped.contains(&host.id());
+            if only_votes || leads {
                 configurations.push(host.node().configuration());
             }
         }
@@ -217,9 +220,11 @@ impl<'a> Voters<'a> {
         missing.is_empty()
     }
 
-    /// Returns whether `leader` has stopped, or an election quorum no longer gets its heartbeats.
+    /// Returns whether `leader` or its disk has stopped, or an election quorum no longer gets its
+    /// heartbeats.
     pub(super) fn can_fail_over(&self, leader: &Host) -> bool {
         self.stopped.contains(&leader.id())
+            || self.stuck_disks.contains(&leader.id())
             || self.configuration_of(leader).is_quorum(|voter| {
                 self.works(voter, Contribution::Vote) && !self.delivers(leader.id(), voter)
             })
