@@ -8,6 +8,7 @@ use std::process::Command;
 #[cfg(unix)]
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use raftworks_view::markup::escape;
+use raftworks_view::timeline::join_sentences;
 use serde_json::{Value, json};
 
 use crate::common::{file, raftworks, stderr, stdout, temp_path};
@@ -171,10 +172,8 @@ fn the_printed_markdown_is_exactly_one_image() {
             };
             alt.push_str(part);
         }
-        assert_eq!(
-            alt,
-            escape::terminal(&text.replace(['\n', '\r', '\t'], " "))
-        );
+        let caption = text.replace(['\n', '\r', '\t'], " ");
+        assert_eq!(alt, escape::terminal(&join_sentences(&[&caption])));
 
         let target = percent_encoding::percent_decode_str(dest_url).decode_utf8_lossy();
         assert_eq!(target, image);

@@ -6,9 +6,9 @@ use raftworks_sim::{Action, InFlightPolicy, Selector, ServerId};
 use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands};
 use raftworks_view::app::labels;
 use raftworks_view::app::state::{Panel, UiChange};
-use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};

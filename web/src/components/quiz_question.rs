@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use raftworks_scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
-use raftworks_view::explain::narration::{join_sentences, split_cue};
+use raftworks_view::explain::narration::split_cue;
 use raftworks_view::markup::emphasis;
 use raftworks_view::t;
+use raftworks_view::timeline::join_sentences;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

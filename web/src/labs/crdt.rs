@@ -12,8 +12,8 @@ use raftworks_labs::{LabParameters, t};
 use raftworks_scenario::{Run, RunAction, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::app::share_link;
-use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::i18n;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::crdt_player::{ComparisonChart, CrdtPlayer};

@@ -4,7 +4,7 @@ use raftworks_labs::security::view::{AttackCase, view};
 use raftworks_labs::security::{Attacker, THREATS, Threat, labels};
 use raftworks_labs::{LabParameters, t};
 use raftworks_sim::{PROTECTIONS, Protection};
-use raftworks_view::explain::narration::join_sentences;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::menu::menu;

@@ -1,8 +1,8 @@
 //! The name and caption of a recording, and the row below its cluster view.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
-use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::recording::RecordedRun;
+use raftworks_view::timeline::join_sentences;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 

@@ -3,10 +3,10 @@
 
 use raftworks_sim::Time;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
-use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::scenarios::challenges::{self, ChallengeView, GoalView, Outcome};
 use raftworks_view::scenarios::chapter_file;
 use raftworks_view::t;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use crate::components::caption::{notices, with_cells, with_identifiers};

@@ -10,8 +10,8 @@ use std::rc::Rc;
 use raftworks_scenario::Run;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::Counterexample;
-use raftworks_view::explain::narration::join_sentences;
 use raftworks_view::explain::rule_story::counterexample_with_story;
+use raftworks_view::timeline::join_sentences;
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 

@@ -9,7 +9,7 @@
 //! - `announcer`: the labels that screen readers get.
 //! - `position`: a position in a run, given as a time or a caption.
 //! - `steps`: the captions at which Back and Next stop.
-//! - `reading`: the reading time of a caption.
+//! - `reading`: the sentences of a caption, and its reading time.
 
 mod announcer;
 mod builder;
@@ -27,7 +27,7 @@ pub use position::Position;
 pub(crate) use position::without_pauses;
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
-pub use reading::{reading_ms, split_first_sentence};
+pub use reading::{join_sentences, reading_ms, split_first_sentence};
 pub use speed::Speed;
 
 /// Width of the timeline's coordinate space. The renderer scales it to the actual width.

@@ -1,4 +1,4 @@
-//! Estimates how long a caption takes to read, and finds its first sentence.
+//! Estimates how long a caption takes to read, and splits and joins its sentences.
 
 /// Reading time of any caption, and the additional time per word, in milliseconds.
 const BASE_MS: f64 = 1_000.0;
@@ -33,6 +33,27 @@ pub fn split_first_sentence(text: &str) -> (&str, &str) {
     (text, "")
 }
 
+/// Joins texts for speech. Each ends in a punctuation mark, so that the voice pauses after it.
+pub fn join_sentences(texts: &[&str]) -> String {
+    let mut joined = String::new();
+    for text in texts.iter().map(|text| text.trim()) {
+        if text.is_empty() {
+            continue;
+        }
+        if !joined.is_empty() {
+            joined.push(' ');
+        }
+        joined.push_str(text);
+        if !text
+            .trim_end_matches(['”', '"', ')', '」', '』', '）'])
+            .ends_with(['.', '?', '!', ':', '…', '。', '？', '！', '：'])
+        {
+            joined.push('.');
+        }
+    }
+    joined
+}
+
 /// Estimates the reading time of `text` in milliseconds.
 pub fn reading_ms(text: &str) -> f64 {
     let is_kana_or_han = |letter: &char| matches!(letter, '\u{3040}'..='\u{9fff}');
@@ -44,6 +65,15 @@ pub fn reading_ms(text: &str) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn joined_texts_each_end_in_one_punctuation_mark() {
+        assert_eq!(join_sentences(&["Crash it", "", "Why? "]), "Crash it. Why?");
+        assert_eq!(
+            join_sentences(&["已提交。", "「はい。」"]),
+            "已提交。 「はい。」"
+        );
+    }
 
     #[test]
     fn splits_after_the_first_sentence() {

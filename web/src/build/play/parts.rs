@@ -8,7 +8,7 @@ use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::command_name;
-use raftworks_view::explain::narration::join_sentences;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::Play;

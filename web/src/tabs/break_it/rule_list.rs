@@ -2,7 +2,7 @@
 
 use raftworks_sim::Rule;
 use raftworks_view::controls::rule_switches::rules;
-use raftworks_view::explain::narration::join_sentences;
+use raftworks_view::timeline::join_sentences;
 use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

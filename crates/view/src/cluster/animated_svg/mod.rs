@@ -21,7 +21,9 @@ pub use steps::{AnimationStep, record_steps};
 
 use super::{DisplayOptions, Viewport, export_style};
 use crate::markup::{emphasis, escape};
-use crate::timeline::{Pacer, Position, Progress, Stop, reading_ms, split_first_sentence};
+use crate::timeline::{
+    Pacer, Position, Progress, Stop, join_sentences, reading_ms, split_first_sentence,
+};
 use crate::{i18n, t};
 
 /// Caption length, in characters, above which an animation shows only the first sentence.
@@ -168,7 +170,8 @@ impl Animation {
         if self.captions.is_empty() {
             t!("cluster-cluster").to_owned()
         } else {
-            self.captions.join(" ")
+            let captions: Vec<&str> = self.captions.iter().map(String::as_str).collect();
+            join_sentences(&captions)
         }
     }
 

@@ -55,7 +55,7 @@ fn still_image_has_no_animation() {
 #[test]
 fn animation_shows_captions_long_enough_to_read() {
     let text = "servers 3\nwhen election say \"One asks for votes. So it begins.\"\n\
-                then when leader say \"It leads.\"\n";
+                then when leader say \"It leads\"\n";
     let animation = record_cluster(text, 0, 600_000);
     assert_eq!(
         animation.alt_text(),

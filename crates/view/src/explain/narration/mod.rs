@@ -17,7 +17,7 @@ use crate::explain::journal::{newest_line, spoken_newest_line};
 use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colors::term_class;
-use crate::timeline::Playhead;
+use crate::timeline::{Playhead, join_sentences};
 use crate::{describe, t};
 
 /// The origin of a caption.
@@ -97,27 +97,6 @@ pub fn spoken_status(run: &Run) -> String {
     let status = cluster_status(run.world());
     let sentences = join_sentences(&[&status.headline, &status.reason]);
     [sentences, spoken_newest_line(run)].join("\n")
-}
-
-/// Joins texts for speech. Each ends in a punctuation mark, so that the voice pauses after it.
-pub fn join_sentences(texts: &[&str]) -> String {
-    let mut joined = String::new();
-    for text in texts.iter().map(|text| text.trim()) {
-        if text.is_empty() {
-            continue;
-        }
-        if !joined.is_empty() {
-            joined.push(' ');
-        }
-        joined.push_str(text);
-        if !text
-            .trim_end_matches(['”', '"', ')'])
-            .ends_with(['.', '?', '!', ':', '…'])
-        {
-            joined.push('.');
-        }
-    }
-    joined
 }
 
 /// Returns whether the scenario's captions are telling the story at the playhead, or are about to.
