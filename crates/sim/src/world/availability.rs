@@ -101,20 +101,24 @@ impl<'a> QuorumAnalysis<'a> {
     /// Returns whether the running servers could elect `candidate`, if all links worked.
     pub fn can_win(&self, candidate: &Host) -> bool {
         let is_running = |id| self.world.host(id).is_some_and(Host::is_running);
-        self.can_lead(candidate, Contribution::Vote, &is_running)
+        candidate.is_running() && self.can_lead(candidate, Contribution::Vote, &is_running)
     }
 
-    /// Returns the configurations with which one of the servers for which `works` holds could get
-    /// a quorum for `contribution` from them, if all links worked.
+    /// Returns the configurations with which a server could get a quorum for `contribution` from the
+    /// servers for which `works` holds, if all links worked and the servers in `stopped` did not run.
     ///
     /// During a membership change, there can be several, because any of them can prevail.
     pub fn configurations(
         &self,
         contribution: Contribution,
+        stopped: &[ServerId],
         works: &dyn Fn(ServerId) -> bool,
     ) -> Vec<&'a Configuration> {
         let mut configurations = Vec::new();
         for host in self.world.hosts() {
+            if !host.is_running() || stopped.contains(&host.id()) {
+                continue;
+            }
             let configuration = host.node().configuration();
             if !configurations.contains(&configuration) && self.can_lead(host, contribution, works)
             {
@@ -124,15 +128,18 @@ impl<'a> QuorumAnalysis<'a> {
         configurations
     }
 
+    /// Returns whether `candidate`, which must be running, could get a quorum for `contribution`.
     fn can_lead(
         self,
         candidate: &Host,
         contribution: Contribution,
         works: &dyn Fn(ServerId) -> bool,
     ) -> bool {
-        // A learner's configuration decides nothing, however new it is.
+        // A learner's configuration decides nothing, however new it is. A leader can replicate its
+        // configuration even if its own disk takes no more entries.
         let node = candidate.node();
-        if !works(candidate.id()) || !(candidate.is_leader() || node.may_campaign()) {
+        let can_campaign = node.may_campaign() && works(candidate.id());
+        if !candidate.is_leader() && !can_campaign {
             return false;
         }
 
@@ -167,7 +174,9 @@ impl<'a> QuorumAnalysis<'a> {
             let index = other.node().configuration_index();
             // A server forgets its commit index in a crash, but compacts only committed entries.
             let committed = other.committed().max(other.node().log().base().index);
-            host.node().configuration_index() < index && index <= committed
+            // A snapshot gives an unchanged configuration a later index.
+            let is_different = other.node().configuration() != host.node().configuration();
+            host.node().configuration_index() < index && index <= committed && is_different
         };
         host.node().configuration().members().is_some()
             && !self.world.hosts().iter().any(supersedes)

@@ -252,6 +252,12 @@ mod tests {
     }
 
     #[test]
+    fn configuration_of_a_stale_leader_does_not_count() {
+        let stale = "servers 4; at 1s isolate 1; at 1010ms remove 2 by 1";
+        assert_eq!(note(stale, "crash 2"), NO_MAJORITY);
+    }
+
+    #[test]
     fn names_flexible_and_joint_quorums() {
         let lost = |kind| Some(HealthNote::LeavesNo(kind));
         let flexible = "servers 5; members 1 2 3 4 5 quorums 4 2";

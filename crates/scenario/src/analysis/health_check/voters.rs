@@ -160,14 +160,13 @@ impl<'a> Voters<'a> {
         }
 
         let works = |id| self.works(id, contribution);
-        let mut configurations = self.analysis.configurations(contribution, &works);
+        let mut configurations = self
+            .analysis
+            .configurations(contribution, &self.stopped, &works);
+        // Voters that are not allowed to campaign are a majority anyway, so no note may say
+        // that there is none.
         for host in self.world.hosts() {
-            // Voters that are not allowed to campaign are a majority anyway, so no note may say
-            // that there is none.
-            let only_votes = !host.node().config().campaigns && works(host.id());
-            // A leader whose disk takes no more entries can still replicate its configuration.
-            let leads = host.is_leader() && host.is_running() && !self.stopped.contains(&host.id());
-            if only_votes || leads {
+            if !host.node().config().campaigns && works(host.id()) {
                 configurations.push(host.node().configuration());
             }
         }
