@@ -8,6 +8,7 @@ use raftworks_scenario::analysis::health_check::{HealthNote, QuorumKind, health_
 use raftworks_scenario::{ScenarioWorld, parse_action};
 use raftworks_sim::{Action, Host, ServerId, Time};
 use raftworks_view::explain::status::{Claim, cluster_status};
+use raftworks_view::panels::members::{MemberRole, members};
 
 use crate::claims::runs::Rng;
 use crate::first_picture::run_of;
@@ -45,6 +46,23 @@ fn a_removal_that_only_a_crashed_server_has_does_not_count() {
                 at 1100ms crash 1\nat 1200ms heal\n";
     let world = world_at(text, 3_000);
     assert_eq!(health_check(&world, &[crash(ServerId(2))]), NO_MAJORITY);
+
+    let world = world_at(&format!("{text}at 500ms crash 4\n"), 3_000);
+    let roles = members(&world).roles;
+    assert!(
+        roles.contains(&(ServerId(2), MemberRole::Voter)),
+        "{roles:?}"
+    );
+}
+
+#[test]
+fn a_snapshot_does_not_supersede_the_configuration_in_it() {
+    let text = "servers 3\nat 10ms campaign 1\nat 400ms snapshot all\nat 500ms crash 3\n\
+                at 1s isolate 1\nat 1010ms remove 3 by 1\nat 1100ms crash 1\nat 1200ms heal\n";
+    assert_eq!(
+        cluster_status(&world_at(text, 3_000)).reason,
+        "One of three voters is running. An election needs two."
+    );
 }
 
 #[test]
@@ -88,7 +106,8 @@ fn random_scenario(seed: u64) -> String {
         let [a, b] = [(); 2].map(|()| rng.between(2, servers).to_string());
         let action = rng.pick(
             "cut 1 -> A; cut 1 -> A; cut 1 -> A; cut A -> 1; crash A; crash A; remove A by 1; \
-             remove 1 by 1; add voter A by 1; add learner A by 1; reconfigure 1 A; write x=B to 1",
+             remove 1 by 1; add voter A by 1; add learner A by 1; reconfigure 1 A; write x=B to 1; \
+             snapshot all",
         );
         time_ms += rng.between(0, 12);
         let action = action.replace('A', &a).replace('B', &b);
@@ -137,6 +156,14 @@ fn check_seeds(seeds: Range<u64>) {
             {
                 assert_eq!(running >= needed, recovers, "{claim:?} after\n{text}");
                 *if recovers { &mut enough } else { &mut too_few } += 1;
+
+                // The membership panel and the table of servers show the voters that were counted.
+                let roles = members(&world).roles;
+                let is_running_voter = |(id, role): &&(ServerId, MemberRole)| {
+                    *role == MemberRole::Voter && world.host(*id).is_some_and(Host::is_running)
+                };
+                let shown = roles.iter().filter(is_running_voter).count();
+                assert_eq!(shown, running, "{roles:?} after\n{text}");
             }
         }
 

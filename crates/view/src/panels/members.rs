@@ -2,8 +2,9 @@
 //! learner. This module also builds the change that the user has chosen there.
 
 use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
-    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, ServerId,
+    Action, Configuration, MemberChange, MemberSettings, Members, Mode, Quorums, ServerId,
 };
 
 use crate::describe::servers;
@@ -38,20 +39,17 @@ pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
     }
 }
 
-/// Returns the leader's configuration or, if there is no leader, that of the server with the most
-/// advanced log.
+/// Returns the leader's configuration or, if there is no leader, that of the
+/// [authority](QuorumAnalysis::authority).
 pub fn effective_configuration(world: &ScenarioWorld) -> Option<&Configuration> {
     let leader = world.leader().and_then(|id| world.host(id));
-    let most_advanced = || {
-        let has_configuration = |host: &&Host| host.node().configuration().members().is_some();
-        world
-            .hosts()
-            .iter()
-            .filter(has_configuration)
-            .max_by_key(|host| host.node().log().last())
-    };
-    let host = leader.or_else(most_advanced)?;
-    Some(host.node().configuration())
+    if let Some(leader) = leader {
+        return Some(leader.node().configuration());
+    }
+
+    let authority = QuorumAnalysis::new(world).authority();
+    let configuration = authority.node().configuration();
+    configuration.members().is_some().then_some(configuration)
 }
 
 /// Returns whether the leader has stopped counting server `id` because it lost acknowledged
