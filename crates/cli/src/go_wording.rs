@@ -89,8 +89,7 @@ fn untested_part(part: char) -> String {
 fn unread(requirement: Requirement) -> &'static str {
     match requirement {
         Requirement::Log => {
-            "Your log and commitIndex were not read. Run without `--public-api`, and if necessary \
-             name them with `--field log=NAME` and `--field commit=NAME`."
+            "Your log and commitIndex were not read. The first lines of the output say why."
         }
         Requirement::Messages => {
             "The fields of your RPCs were not read. The first lines of the output say why."

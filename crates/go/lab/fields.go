@@ -367,6 +367,9 @@ type fieldNotes struct {
 	missing string
 }
 
+// noSnapshotPersisted is a problem that naming a field cannot solve.
+const noSnapshotPersisted = "no server persisted a snapshot on a reliable network"
+
 var roleNames = map[string]string{"term": "term", "role": "role", "vote": "vote", "log": "log", "commit": "commit index"}
 
 // add notes the field for a role. If f is nil, loss says what is not checked without it.
@@ -376,8 +379,11 @@ func (n *fieldNotes) add(role string, f *field, loss string) {
 		return
 	}
 	problem := cmp.Or(n.problems[role], unrecognized)
-	n.missing += fmt.Sprintf("Cannot read the %s, so %s: %s. Name it with --field %s=NAME.\n",
-		roleNames[role], loss, problem, role)
+	n.missing += fmt.Sprintf("Cannot read the %s, so %s: %s.", roleNames[role], loss, problem)
+	if problem != noSnapshotPersisted {
+		n.missing += fmt.Sprintf(" Name it with --field %s=NAME.", role)
+	}
+	n.missing += "\n"
 }
 
 func (n *fieldNotes) String() string {

@@ -377,7 +377,7 @@ func (t *trial) findLog() (*logLayout, logView) {
 
 	// Without a snapshot in the trial, every guess would agree.
 	if t.lab.parts.snapshots && t.always(func(s *sample) bool { return s.persisted == 0 }) {
-		t.noteProblem("log", "no server persisted a snapshot on a reliable network")
+		t.noteProblem("log", noSnapshotPersisted)
 		return nil, nil
 	}
 

@@ -33,8 +33,8 @@ type persister interface {
 // record is the contents of a Persister.
 type record struct {
 	State, Snapshot []byte
-	// Erased is the index of the snapshot that the Persister should hold, if it holds none.
-	Erased uint64 `json:",omitempty"`
+	// ErasedIndex is the index of the snapshot that the Persister should hold, if it holds none.
+	ErasedIndex uint64 `json:",omitempty"`
 }
 
 // position identifies a log entry.
@@ -95,7 +95,7 @@ func newServer(l *lab, node *sim.Node, setup *raftworks.Setup) *server {
 	}
 	s.persister = reflect.New(reflect.TypeOf(l.Make).In(persisterParameter).Elem()).Interface().(persister)
 	node.Atomically(s.fillPersister)
-	s.lastStored = s.saved.Erased
+	s.lastStored = s.saved.ErasedIndex
 
 	s.restore(s.learnSnapshot(s.saved.Snapshot).index)
 	return s
@@ -126,7 +126,7 @@ func (s *server) Start() {
 	go s.runService()
 
 	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), s.applyCh})[0].Interface()
-	if s.lab.layout.log != nil && s.saved.Erased > 0 {
+	if s.lab.layout.log != nil && s.saved.ErasedIndex > 0 {
 		if base, _ := s.lab.layout.log.read(s); base > 0 {
 			s.checkNotErased("restarted with a trimmed log")
 		}
@@ -231,7 +231,8 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 
 // acknowledges returns whether a reply to InstallSnapshot promises that the snapshot is durable. It does if
 // the server has replaced its log with the snapshot by now. A solution that waits for CondInstallSnapshot
-// usually replies before that, and so promises nothing.
+// usually replies before that, and so promises nothing. If the simulator could not tell that the promise is
+// broken, acknowledges stops the server itself.
 func (s *server) acknowledges(offered position, served call) bool {
 	log := s.lab.layout.log
 	m := s.lab.rpcOf(&served).read(&served)
@@ -268,7 +269,7 @@ func (s *server) persisted() (current record) {
 	})
 
 	if len(current.Snapshot) == 0 {
-		current.Erased = s.lastStored
+		current.ErasedIndex = s.lastStored
 	} else {
 		s.lastStored = s.learnSnapshot(current.Snapshot).index
 	}
@@ -277,13 +278,13 @@ func (s *server) persisted() (current record) {
 
 var erasureAdvice = []string{
 	"Why it matters: The snapshot is the only copy of the entries that the log has dropped.",
-	"Related rule: Save replaces both the Raft state and the snapshot, so every call must pass the current",
-	"snapshot. The skeleton's `Save(raftstate, nil)` is right only until there are snapshots.",
+	"Related rule: Save replaces both the Raft state and the snapshot, so every call must pass the current " +
+		"snapshot. The skeleton's `Save(raftstate, nil)` is right only until there are snapshots.",
 }
 
 // checkNotErased stops the server if it has erased its snapshot, which explains the symptom.
 func (s *server) checkNotErased(symptom string) {
-	if s.persisted().Erased > 0 {
+	if s.persisted().ErasedIndex > 0 {
 		s.node.Fail("a call of Save has erased or omitted the snapshot, and the server "+symptom, nil, erasureAdvice)
 	}
 }
@@ -300,7 +301,7 @@ func (s *server) save() {
 		return
 	}
 
-	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot), current.Erased}
+	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot), current.ErasedIndex}
 	if s.lab.parts.persistence {
 		s.node.Persist(s.saved)
 	}

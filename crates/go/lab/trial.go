@@ -275,7 +275,7 @@ func (t *trial) compact() {
 		}
 	}
 
-	hasSnapshot := func(s *server) bool { return len(s.saved.Snapshot) > 0 || s.saved.Erased > 0 }
+	hasSnapshot := func(s *server) bool { return len(s.saved.Snapshot) > 0 || s.saved.ErasedIndex > 0 }
 	t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return t.all(hasSnapshot) })
 
 	// One snapshot shows that the part is attempted. A server that lacks one may have a bug.

@@ -763,6 +763,9 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         }";
         const STUB: &str = "func (rf *Raft) CondInstallSnapshot(term, index int, data []byte) bool { return true }";
         const HANDLER: &str = "func (r *Replica) OnImage(image *Image, result *BatchResult) {";
+        // A snapshot can now be installed between the applier's wakeup and its next lock.
+        const APPLY_NEXT: &str = "} else {\n\t\t\t\tr.applied++";
+        const RECHECK: &str = "} else if !r.hasCommitted() { deliver = func() {}";
 
         // The handler only passes the snapshot on, and replies before or after the service has it.
         for start in ["go ", ""] {
@@ -778,7 +781,8 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             );
             let lab = Lab::new(2021, "mutex", "none")
                 .with(STUB, INSTALL)
-                .with(HANDLER, &handler);
+                .with(HANDLER, &handler)
+                .with(APPLY_NEXT, &format!("{RECHECK} {APPLY_NEXT}"));
             let report = lab.expect(0, "raftworks go fuzz . --seeds 0..40");
             assert_says(&report, &["D (snapshots)", "log=Replica.log"]);
         }
@@ -816,7 +820,13 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let check = |lab: &Lab, options: &str| {
             let report = lab.expect(1, &format!("{TEN_SEEDS} {options}"));
             assert_says(&report, &["Save has erased or omitted"]);
-            for wrong in ["applyCh got", "overtake", "log=none", "fields disagree"] {
+            for wrong in [
+                "applyCh got",
+                "overtake",
+                "log=none",
+                "--field",
+                "fields disagree",
+            ] {
                 assert!(!report.contains(wrong), "{report}");
             }
         };
@@ -826,6 +836,10 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         // As with `defer rf.persist()`, the snapshot is gone before `Snapshot` returns.
         let store = "r.host.Store(state, r.snapshot)";
         check(&lab.with(store, &format!("{store}\nr.store()")), "");
+
+        // This one never got past the skeleton's call.
+        let never = Lab::with_flaw("none").with("Bytes(), r.snapshot)", "Bytes(), nil)");
+        check(&never, "");
     }
 }
 

@@ -546,6 +546,20 @@ fn lost_snapshot_gets_no_invented_term() {
     let report = lab.expect(1, search);
     assert_says(&report, &["Save has erased or omitted"]);
     assert!(!report.contains("Log Matching"), "{report}");
+
+    // This one keeps its first snapshot. The search continues without the log, and finds the bug
+    // through `applyCh`.
+    let store = "r.host.Store(buffer.Bytes(), r.snapshot)";
+    let keep_first = "_, first := r.host.Load()
+        if len(first) == 0 { first = r.snapshot }
+        r.host.Store(buffer.Bytes(), first)";
+    let lab = Lab::with_flaw("none").with(store, keep_first);
+    let phrases = [
+        "no snapshot with that index was seen",
+        "Starting again without the log",
+        "reader of applyCh",
+    ];
+    assert_says(&lab.expect(1, search), &phrases);
 }
 
 #[test]
