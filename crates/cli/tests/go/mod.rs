@@ -216,7 +216,8 @@ mod quick {
 
         let lab = Lab::with_flaw("none");
         let public = lab.expect(0, &format!("{fuzz} --public-api"));
-        assert_says(&public, &["`--field log=NAME`", "your RPCs were not read"]);
+        assert_says(&public, &["no private fields", "your RPCs were not read"]);
+        assert_says(&public, &["Your log and commitIndex were not read"]);
         let no_vote = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));
         assert_says(&no_vote, &["If votedFor was not read"]);
 
