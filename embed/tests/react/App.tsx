@@ -18,7 +18,7 @@ function ClientOnly() {
         autoplay={false}
         theme={isDark ? "dark" : undefined}
         ontimeupdate={(event) => setTime(event.detail.time)}
-      />
+      ></raft-playground>
       <button onClick={() => setDark(!isDark)}>Toggle the theme</button>
       <output>{time}</output>
     </aside>

@@ -29,7 +29,7 @@ export default function Lesson() {
         player="/raft-playground/"
         text={`title "Leader election"\nservers ${servers}`}
         start="1s"
-      />
+      ></raft-playground>
       <button onClick={crashLeader}>Crash the leader</button>
       <button onClick={() => setServers(5)}>Use five servers</button>
       <p>{status}</p>

@@ -230,7 +230,12 @@ fn build_book(site: &TempSite, cases: &[Case], server: &TestServer) -> TestResul
         let fence = format!("```raft play file={index}.raft text start=150ms loading=click");
         let _ = writeln!(chapter, "> 1. Step\n>    {fence}\n>    ```\n");
     }
-    site.write("src/chapter.md", &chapter)?;
+    build_chapter(site, &chapter, server)
+}
+
+/// Builds a book of one chapter in `site`. It loads the player from `server`.
+pub(super) fn build_chapter(site: &TempSite, chapter: &str, server: &TestServer) -> TestResult {
+    site.write("src/chapter.md", chapter)?;
     site.write("src/SUMMARY.md", "- [Hostile](chapter.md)\n")?;
 
     let command = json!(format!("'{}' mdbook", raftworks()?.display()));
@@ -282,17 +287,17 @@ fn svg(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 /// A temporary directory that is removed on drop.
-struct TempSite(PathBuf);
+pub(super) struct TempSite(pub(super) PathBuf);
 
 impl TempSite {
-    fn new(name: &str) -> TestResult<TempSite> {
+    pub(super) fn new(name: &str) -> TestResult<TempSite> {
         let name = format!("raftworks-hostile-{name}-{}", std::process::id());
         let site = TempSite(std::env::temp_dir().join(name));
         std::fs::create_dir_all(site.0.join("src")).map_err(|error| error.to_string())?;
         Ok(site)
     }
 
-    fn write(&self, name: &str, contents: &str) -> TestResult {
+    pub(super) fn write(&self, name: &str, contents: &str) -> TestResult {
         std::fs::write(self.0.join(name), contents)
             .map_err(|error| format!("{name}: {error}").into())
     }

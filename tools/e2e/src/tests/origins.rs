@@ -14,6 +14,11 @@ const BLANK: &str = "blank/host.html";
 pub(super) const TESTS: &[BrowserTest] = &[
     test("element_runs_sandboxed_from_an_npm_cdn", BLANK, cdn),
     test("element_distrusts_players_on_other_origins", BLANK, foreign),
+    test(
+        "element_distrusts_a_player_with_a_sandbox_policy",
+        BLANK,
+        sandboxed,
+    ),
     test("element_explains_why_the_player_is_missing", HOST, missing),
     test("element_retries_a_stalled_download", BLANK, stalled),
     test("element_survives_hostile_attribute_values", BLANK, hostile),
@@ -222,6 +227,37 @@ fn foreign(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         const [player] = players();
         await until(() => player.events.length > 0);
         same("forged events and height", player.events, ["caption", 4000]);"#;
+    script(browser, body)?;
+    browser.take_console_errors().map(drop)
+}
+
+fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    import(browser, "/raft-playground.js")?;
+    let body = r#"
+        let policy;
+        let privateRequests = 0;
+        const realFetch = fetch.bind(window);
+        window.fetch = async (url, options) => {
+            if (String(url).endsWith("element-test.raft")) privateRequests++;
+            const response = await realFetch(url, options);
+            const headers = new Headers({ "Content-Security-Policy": policy });
+            return Object.defineProperty(response, "headers", { value: headers });
+        };
+        const outcome = (attributes) =>
+            rejection(mount(`<raft-playground ${attributes}></raft-playground>`)[0].state());
+
+        for (policy of ["sandbox allow-scripts", "img-src *;SANDBOX", "img-src *, sandbox"]) {
+            for (const name of ["src", "recording"]) {
+                const error = await outcome(`player=/some/folder/ ${name}=/element-test.raft`);
+                contains("the error", error, "Content Security Policy sandbox");
+            }
+        }
+        same("the requests for the private file", privateRequests, 0);
+        same("the script's own player", await outcome("src=/element-test.raft"), "(resolved)");
+
+        policy = "frame-src 'self' sandbox.test";
+        const other = await outcome("player=/some/folder/ src=/element-test.raft");
+        same("a policy that only has that word", other, "(resolved)");"#;
     script(browser, body)?;
     browser.take_console_errors().map(drop)
 }
