@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::{fs, io};
 
-use crate::io_error;
+use crate::{create_partial, io_error};
 
 /// The supported releases, newest first. An installed Go may differ from one of them in its last
 /// number. If it matches neither, the first release is downloaded.
@@ -114,7 +114,8 @@ impl Environment {
         // An overlay cannot replace files in the module cache, so use a copy of this release.
         let root = cache.join(&self.version);
         if !root.exists() {
-            let partial = cache.join(format!("partial-{}", std::process::id()));
+            let (partial, ()) = create_partial(&cache, |partial| fs::create_dir(partial))
+                .map_err(|error| io_error("write", &cache, &error))?;
             copy_folder(&self.root, &partial)
                 .map_err(|error| io_error("write", &partial, &error))?;
             // Another process may have finished its copy first.

@@ -302,6 +302,18 @@ mod full {
         }
     }
 
+    /// Go 1.26.3 overlooks the new files of an overlay.
+    #[test]
+    #[ignore = "needs Go"]
+    fn first_build_works_with_an_early_release_and_an_empty_cache() {
+        // The copy is outside the module cache, as an installed Go is.
+        let code = r#"work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT &&
+            cp -R "$(GOTOOLCHAIN=go1.26.3 go env GOROOT)" "$work/go" && chmod -R u+w "$work" &&
+            export PATH="$work/go/bin:$PATH" GOROOT= GOTOOLCHAIN=local GOCACHE="$work/cache" &&
+            go version && raftworks go build ."#;
+        assert_says(&Lab::with_flaw("none").expect(0, code), &["go1.26.3"]);
+    }
+
     #[test]
     #[ignore = "needs Go"]
     fn other_release_of_go_is_replaced() {
