@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use raftworks_harness::replace_file;
 use raftworks_scenario::Scenario;
 
 use crate::input::{self, STANDARD_INPUT, io_error};
@@ -108,20 +109,10 @@ fn formatted(path: &Path, text: &str) -> Result<String, String> {
     })
 }
 
-/// Replaces a file atomically, by writing a temporary file next to it and renaming that.
+/// Replaces a file atomically. The user has named it, so a symbolic link is followed.
 fn write_in_place(path: &Path, text: &str) -> io::Result<()> {
-    // Follow symbolic links instead of replacing them.
-    let path = path.canonicalize()?;
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(".new");
-    let temporary = path.with_file_name(name);
-
-    let written = std::fs::write(&temporary, text)
-        .and_then(|()| std::fs::metadata(&path))
-        .and_then(|file| std::fs::set_permissions(&temporary, file.permissions()))
-        .and_then(|()| std::fs::rename(&temporary, &path));
-    if written.is_err() {
-        let _ = std::fs::remove_file(&temporary);
+    if !path.metadata()?.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
     }
-    written
+    replace_file(&path.canonicalize()?, text)
 }

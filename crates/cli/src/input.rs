@@ -15,6 +15,8 @@ use crate::diagnostic::{self, BYTE_ORDER_MARK, with_help};
 
 /// The file name that selects standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";
+/// The name of Python in the commands that we suggest. Windows often has no `python3`.
+pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 /// Reads and parses a scenario file, or else the built-in scenario of that name.
 pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {
@@ -40,10 +42,20 @@ pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), Stri
 /// Returns the command that runs `path`, if that is a Python or Go file.
 pub(crate) fn command_for_source(path: &Path) -> Option<String> {
     match path.extension()?.to_str()? {
-        "py" => Some(format!("python3 {}", shell_quote(name(path)))),
+        "py" => Some(format!("{PYTHON} {}", shell_quote(name(path)))),
         "go" => Some("go run .".to_owned()),
         _ => None,
     }
+}
+
+/// Fails if `directory` is a symbolic link. Call it before writing into a directory that the user
+/// has not named, because someone else may have made that link.
+pub(crate) fn refuse_link(directory: &Path, help: &str) -> Result<(), String> {
+    if directory.is_symlink() {
+        let message = format!("{} is a symbolic link", directory.display());
+        return Err(with_help(&message, help));
+    }
+    Ok(())
 }
 
 fn file_or_built_in(path: &Path) -> Result<String, String> {

@@ -82,7 +82,7 @@ enum Command {
     ))]
     Run(run::RunArguments),
     /// Format scenario files, and list their errors
-    #[command(after_help = examples!("fmt *.raft", "fmt --check *.raft"))]
+    #[command(after_help = examples!("fmt crash.raft", "fmt --check crash.raft partition.raft"))]
     Fmt(fmt::FmtArguments),
     /// Search for bugs with randomized fault injection
     #[command(after_help = examples!(

@@ -18,7 +18,7 @@ use crate::go_wording::LabWording;
 use crate::input;
 use crate::time_argument::parse_duration;
 
-pub(crate) const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
+const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
 
 #[derive(Args)]
 #[command(next_help_heading = "Testing another implementation")]
@@ -55,6 +55,17 @@ pub(crate) struct ProgramArguments {
     pub(crate) has_unchecked_rpcs: bool,
 }
 
+/// Returns the directory for the files of a failure: the one that the user has `named`, or the default.
+pub(crate) fn output_dir(named: Option<&Path>) -> Result<&Path, String> {
+    if let Some(directory) = named {
+        return Ok(directory);
+    }
+
+    let default = Path::new(DEFAULT_OUTPUT_DIR);
+    input::refuse_link(default, "choose a directory with --output-dir")?;
+    Ok(default)
+}
+
 pub(crate) fn parse_timeout(text: &str) -> Result<Duration, String> {
     let timeout = Duration::from_micros(parse_duration(text)?.0);
     if timeout.is_zero() {
@@ -79,7 +90,7 @@ impl ProgramArguments {
 
         let mut harness = Harness::with_implementation(implementation)
             .fail_fast(self.fails_fast())
-            .output_dir(self.output_dir())
+            .output_dir(self.output_dir()?)
             .run_command(self.run_command());
         if let Some(reason) = harness.implementation().capabilities().invalid_number() {
             return Err(reason.to_owned());
@@ -114,9 +125,8 @@ impl ProgramArguments {
         self.fail_fast || self.is_lab
     }
 
-    pub(crate) fn output_dir(&self) -> &Path {
-        let default = Path::new(DEFAULT_OUTPUT_DIR);
-        self.output_dir.as_deref().unwrap_or(default)
+    pub(crate) fn output_dir(&self) -> Result<&Path, String> {
+        output_dir(self.output_dir.as_deref())
     }
 
     /// Returns the command line that runs the scenario `{file}` against the program.

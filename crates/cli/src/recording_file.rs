@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
+use raftworks_harness::read_regular_file;
 use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
 
@@ -47,7 +48,7 @@ pub(crate) fn write_recording(directory: &Path, stem: &str, json: &str) -> Resul
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(io_error("write", &path, &error)),
         }
-        if fs::read(&path).is_ok_and(|old| old == json.as_bytes()) {
+        if read_regular_file(&path).is_some_and(|old| old == json) {
             return Ok(path);
         }
 

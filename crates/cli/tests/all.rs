@@ -17,6 +17,7 @@ mod lab_output;
 mod link;
 mod mdbook;
 mod options;
+mod planted_files;
 mod program_errors;
 mod program_schema;
 mod pysyncobj;

@@ -19,6 +19,7 @@ mod adapter;
 mod conformance;
 mod declared;
 mod determinism;
+mod files;
 mod harness;
 mod layout;
 mod node;
@@ -33,6 +34,8 @@ mod trial;
 mod watchdog;
 
 pub use adapter::Adapter;
+#[doc(hidden)]
+pub use files::{read_regular_file, replace_file};
 pub use harness::Harness;
 #[doc(hidden)]
 pub use layout::wrap;

@@ -111,7 +111,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         let directory = arguments
             .shrink
             .as_deref()
-            .unwrap_or(arguments.program.output_dir());
+            .unwrap_or(arguments.program.output_dir()?);
         let harness = harness.output_dir(directory).stop_flag(Arc::clone(&stop));
         program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use raftworks_harness::replace_file;
+
 use super::failure::FuzzFailure;
 use super::run_seed::FuzzSource;
 use super::shrink;
@@ -45,7 +47,7 @@ pub(super) fn shrink_and_save(
         };
 
         let path = dir.join(file_name(failure));
-        std::fs::write(&path, shrunk.text()).map_err(|error| io_error("write", &path, &error))?;
+        replace_file(&path, &shrunk.text()).map_err(|error| io_error("write", &path, &error))?;
         let summary = shrunk.summary().replace('\n', "\n    ");
         status(&format!("wrote {}\n    {summary}", path.display()));
     }

@@ -86,7 +86,7 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
         && (arguments.record || verdict == Verdict::Failed)
     {
         let file = arguments.played.file().unwrap_or(Path::new(STANDARD_INPUT));
-        program.save(arguments.program.output_dir(), file)?;
+        program.save(arguments.program.output_dir()?, file)?;
     }
 
     if arguments.json {

@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::input::io_error;
 use crate::output;
-use crate::program::{DEFAULT_OUTPUT_DIR, parse_timeout};
+use crate::program::{output_dir, parse_timeout};
 
 /// Arguments of `raftworks test`.
 #[derive(Args)]
@@ -52,9 +52,9 @@ pub(crate) struct TestArguments {
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
-    /// Directory for the recording of a failure
-    #[arg(long, value_name = "DIR", default_value = DEFAULT_OUTPUT_DIR)]
-    output_dir: PathBuf,
+    /// Directory for the recording of a failure [default: raftworks-failures]
+    #[arg(long, value_name = "DIR")]
+    output_dir: Option<PathBuf>,
     /// Real time that one handler may take [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = parse_timeout)]
     reply_timeout: Option<Duration>,
@@ -269,7 +269,7 @@ fn run_session(
         .rsplit(std::path::is_separator)
         .next()
         .unwrap_or_default();
-    let directory = &arguments.output_dir;
+    let directory = output_dir(arguments.output_dir.as_deref())?;
 
     Ok(match workers::run(session, code, pool, deadline) {
         Report::Passed(totals) => Outcome::Passed(totals),

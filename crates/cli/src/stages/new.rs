@@ -12,16 +12,19 @@ use raftworks_stages::task::{Task, with_missing_stubs};
 use raftworks_view::describe::capitalize;
 
 use crate::diagnostic::with_help;
-use crate::input::io_error;
+use crate::input::{PYTHON, io_error, refuse_link};
 use crate::output::{SUCCESS, print};
 use crate::program::shell_quote;
+
+const DEFAULT_DIRECTORY: &str = "raft";
+const OTHER_DIRECTORY_HELP: &str = "name another directory; nothing was written";
 
 /// Arguments of `raftworks new`.
 #[derive(Args)]
 pub(crate) struct NewArguments {
-    /// Directory to write the project to
-    #[arg(value_name = "DIR", default_value = "raft")]
-    directory: PathBuf,
+    /// Directory to write the project to [default: raft]
+    #[arg(value_name = "DIR")]
+    directory: Option<PathBuf>,
     /// Programming language
     #[arg(long, value_enum)]
     lang: Language,
@@ -77,7 +80,7 @@ impl Language {
     fn test_command(self, stage: Stage) -> String {
         let code = match self {
             Language::Js => "raft.js",
-            Language::Python => "-- python3 raft.py",
+            Language::Python => &format!("-- {PYTHON} raft.py"),
             Language::Go => "-- go run .",
         };
         format!("raftworks test --stage {stage} {code}")
@@ -133,12 +136,18 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
         return Err("only --lang js has a starting file for each --stage".to_owned());
     }
 
+    let default = Path::new(DEFAULT_DIRECTORY);
+    let directory = arguments.directory.as_deref().unwrap_or(default);
+    if arguments.directory.is_none() {
+        refuse_link(default, OTHER_DIRECTORY_HELP)?;
+    }
+
     let readme = readme(language, stage);
     let mut files = language.files(stage);
     files.push(("README.md", &readme));
-    write_files(&arguments.directory, &files)?;
+    write_files(directory, &files)?;
 
-    let directory = shell_quote(arguments.directory.display().to_string());
+    let directory = shell_quote(directory.display().to_string());
     let test = language.test_command(stage);
     print(&format!(
         "\nREADME.md has the tasks. To run the tests:\n  cd {directory}\n  {test}\n"
@@ -146,8 +155,12 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
     Ok(SUCCESS)
 }
 
-/// Writes nothing if one of the files already exists.
+/// Writes nothing if one of the files already exists, or if a subdirectory is a symbolic link.
 fn write_files(directory: &Path, files: &[(&str, &str)]) -> Result<(), String> {
+    for (subdirectory, _) in files.iter().filter_map(|(name, _)| name.split_once('/')) {
+        refuse_link(&directory.join(subdirectory), OTHER_DIRECTORY_HELP)?;
+    }
+
     let files: Vec<(PathBuf, &str)> = files
         .iter()
         .map(|&(name, text)| (directory.join(name), text))
@@ -159,10 +172,7 @@ fn write_files(directory: &Path, files: &[(&str, &str)]) -> Result<(), String> {
         .find(|(path, _)| path.symlink_metadata().is_ok())
     {
         let message = format!("{} already exists", path.display());
-        return Err(with_help(
-            &message,
-            "name another directory; nothing was written",
-        ));
+        return Err(with_help(&message, OTHER_DIRECTORY_HELP));
     }
 
     for parent in files.iter().filter_map(|(path, _)| path.parent()) {

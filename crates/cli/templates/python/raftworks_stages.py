@@ -315,7 +315,8 @@ def serve(server_class):
     """Runs servers of server_class until standard input ends."""
     global _call
     if sys.stdin.isatty():
-        sys.exit(f"Run this program with: raftworks test --stage 1 -- python3 {sys.argv[0]}")
+        python = "python" if os.name == "nt" else "python3"
+        sys.exit(f"Run this program with: raftworks test --stage 1 -- {python} {sys.argv[0]}")
     path, nodes, replies = inspect.getfile(server_class), {}, sys.stdout
     sys.stdout = sys.stderr  # print() must not break the protocol.
     alarm = getattr(signal, "alarm", None)  # Windows has none.

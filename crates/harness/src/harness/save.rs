@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use raftworks_scenario::recording::Recording;
 
 use super::{Harness, environment};
+use crate::files::{read_regular_file, replace_file};
 use crate::layout::shorten;
 use crate::report::Failure;
 use crate::shell::shell_quote;
@@ -48,7 +49,7 @@ impl Harness {
             return Ok(());
         };
         let json = playable_json(recording).ok_or("The run is too long to be recorded.")?;
-        std::fs::write(&recording_path, json)
+        replace_file(&recording_path, &json)
             .map_err(|error| write_error(&recording_path, &error))?;
         failure.recording_path = Some(recording_path);
         Ok(())
@@ -107,8 +108,8 @@ fn write_scenario(
         match File::create_new(&path) {
             Ok(mut file) => return file.write_all(text.as_bytes()).map(|()| path),
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
-            Err(_) if std::fs::read_to_string(&path).is_ok_and(is_same) => {
-                return std::fs::write(&path, text).map(|()| path);
+            Err(_) if read_regular_file(&path).is_some_and(is_same) => {
+                return replace_file(&path, &text).map(|()| path);
             }
             Err(_) => number += 1,
         }
