@@ -36,3 +36,16 @@ jobs:
       - run: cargo xtask test
       - if: matrix.site
         run: cargo xtask site
+
+  # The tests need WSL, but `cargo xtask serve` does not. This step makes the same build.
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 90
+    env:
+      CARGO_INCREMENTAL: "0"
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
+        with:
+          version: stable
+      - run: cargo xtask test --only dev-build

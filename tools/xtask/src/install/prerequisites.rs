@@ -28,7 +28,7 @@ pub(crate) enum Prerequisite {
 }
 
 pub(crate) const GIT: Prerequisite = program(&["git"], "git", "run `xcode-select --install`");
-pub(crate) const NPM: Prerequisite = program(&["npm"], "npm", "run `brew install node`");
+pub(crate) const NPM: Prerequisite = program(&["npm", "npm.cmd"], "npm", "run `brew install node`");
 pub(crate) const PYTHON: Prerequisite =
     program(&["python3"], "python3", "run `brew install python`");
 
@@ -212,6 +212,9 @@ impl Host {
 
         if self.is_macos {
             return format!("{name} is missing; {macos_help}");
+        }
+        if cfg!(windows) {
+            return format!("{name} is missing; install it, and add it to your PATH");
         }
         let package = prerequisite.debian_package().unwrap_or(name);
         format!("{name} is missing; on Debian, run `sudo apt-get install {package}`")
