@@ -37,7 +37,10 @@ fn scenario_names(folder: &Path) -> io::Result<Vec<String>> {
     let mut names = Vec::new();
     for entry in fs::read_dir(folder)? {
         let file = entry?.file_name().to_string_lossy().into_owned();
-        names.extend(file.strip_suffix(".raft").map(str::to_owned));
+        // The Finder and Emacs leave hidden files such as `._NAME.raft` and `.#NAME.raft`.
+        if !file.starts_with('.') {
+            names.extend(file.strip_suffix(".raft").map(str::to_owned));
+        }
     }
     names.sort();
     Ok(names)

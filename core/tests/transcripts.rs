@@ -19,14 +19,22 @@ fn transcript_dir() -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/transcripts"))
 }
 
-#[test]
-fn transcripts_match_their_golden_files() {
+/// Lists the transcripts, without the hidden files that the Finder and editors leave behind.
+fn transcript_files() -> Vec<PathBuf> {
     let mut files: Vec<PathBuf> = std::fs::read_dir(transcript_dir())
         .expect("the folder")
-        .map(|entry| entry.expect("a file").path())
+        .map(|entry| entry.expect("a file"))
+        .filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'))
+        .map(|entry| entry.path())
         .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
         .collect();
     files.sort();
+    files
+}
+
+#[test]
+fn transcripts_match_their_golden_files() {
+    let files = transcript_files();
     let count = files.len();
 
     for path in files {
@@ -67,12 +75,8 @@ fn known_bug_table_is_complete_and_matches_the_transcripts() {
         }
     }
 
-    for entry in std::fs::read_dir(transcript_dir()).expect("the folder") {
-        let name = entry.expect("a file").file_name();
-        let name = name.to_string_lossy();
-        if name.strip_suffix(".txt").is_some() {
-            let mention = format!("`{name}`");
-            assert!(table.contains(&mention), "{name} is in no row");
-        }
+    for path in transcript_files() {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        assert!(table.contains(&format!("`{name}`")), "{name} is in no row");
     }
 }

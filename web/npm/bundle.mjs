@@ -9,7 +9,8 @@ process.chdir(fileURLToPath(new URL(".", import.meta.url)));
 const LICENSES = "build-licenses.txt";
 
 const { metafile } = await build({
-  entryPoints: ["./*.js"],
+  // The Finder and Emacs leave hidden files such as `._editor.js` and `.#editor.js`.
+  entryPoints: readdirSync(".").filter((file) => /^[^.].*\.js$/.test(file)),
   entryNames: "build-[name]",
   outdir: "public",
   bundle: true,

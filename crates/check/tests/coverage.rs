@@ -1,9 +1,9 @@
 //! Tests for the coverage counters, and a check that the bundled scenarios together exercise every
 //! property and most Raft decisions.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
+use raftworks_builtin_scenarios::EXAMPLES;
 use raftworks_check::{Coverage, PROPERTIES};
 use raftworks_scenario::{Run, Scenario};
 
@@ -14,16 +14,10 @@ fn run_to_end(scenario: &Arc<Scenario>) -> Run {
 }
 
 fn all_scenarios() -> Coverage {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-    let paths = std::fs::read_dir(folder)
-        .expect("the folder of scenarios")
-        .map(|file| file.expect("a file").path())
-        .filter(|path| path.extension() == Some("raft".as_ref()));
-
     let mut all = Coverage::default();
-    for path in paths {
-        let text = std::fs::read_to_string(path).expect("text");
-        let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
+    for name in EXAMPLES.names() {
+        let text = EXAMPLES.get(name).expect("a file");
+        let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
         all.merge(&run_to_end(&scenario).world().coverage());
     }
     all

@@ -119,7 +119,7 @@ fn copy(from: &Path, to: &Path) {
         let name = path.file_name().expect("a name");
         if path.is_dir() {
             copy(&path, &to.join(name));
-        } else {
+        } else if path.is_file() {
             std::fs::copy(&path, to.join(name)).expect("a copy");
         }
     }

@@ -72,6 +72,8 @@ fn lists_every_figure_once() {
             figures.extend(name.strip_suffix(".raft").map(str::to_owned));
         }
     }
+    // The Finder and editors leave hidden files behind.
+    figures.retain(|name| !name.starts_with('.'));
     figures.sort_unstable();
 
     assert_eq!(listed, figures);

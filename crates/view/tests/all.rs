@@ -8,6 +8,7 @@ mod demonstrations;
 mod documents;
 mod elections;
 mod figures;
+mod files;
 mod first_picture;
 mod journal;
 mod links;

@@ -25,16 +25,9 @@ fn folder(name: &str) -> PathBuf {
 
 /// Returns the text of all files under `path` that have `extension`.
 fn read_all(path: &Path, extension: &str) -> String {
-    if path.is_dir() {
-        fs::read_dir(path)
-            .unwrap()
-            .map(|entry| read_all(&entry.unwrap().path(), extension))
-            .collect()
-    } else if path.extension().is_some_and(|actual| actual == extension) {
-        fs::read_to_string(path).unwrap()
-    } else {
-        String::new()
-    }
+    let files = crate::files::files_in(path, extension);
+    let texts = files.iter().map(|file| fs::read_to_string(file).unwrap());
+    texts.collect()
 }
 
 #[test]

@@ -19,8 +19,7 @@ use crate::first_picture::run_of;
 fn figures_are_true_and_up_to_date() {
     for folder in ["../../static/article", "../../static/questions"] {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-        let paths = folder.read_dir().unwrap().map(|file| file.unwrap().path());
-        for path in paths.filter(|path| path.extension() == Some("raft".as_ref())) {
+        for path in crate::files::files_in(&folder, "raft") {
             let file = path.file_name().unwrap().to_str().unwrap();
             let run = run_of(&std::fs::read_to_string(&path).unwrap());
             check_expectations(run.fork(), file);

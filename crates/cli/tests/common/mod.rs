@@ -39,21 +39,8 @@ pub(crate) fn scenario(name: &str) -> String {
 
 /// Returns the sorted names of the top-level built-in scenarios.
 pub(crate) fn scenarios() -> Vec<String> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let mut names = Vec::new();
-    for file in std::fs::read_dir(folder).expect("the scenarios") {
-        let path = file.expect("a file").path();
-        if path
-            .extension()
-            .is_some_and(|extension| extension == "raft")
-        {
-            let name = path.file_stem().expect("a name");
-            names.push(name.to_string_lossy().into_owned());
-        }
-    }
-
-    names.sort();
-    names
+    let names = raftworks_builtin_scenarios::EXAMPLES.names();
+    names.map(str::to_owned).collect()
 }
 
 /// Returns a path in the current test's own temporary directory, so tests can run in parallel.

@@ -13,10 +13,11 @@ pub(crate) fn scenario_files() -> Vec<(String, String)> {
     for folder in ["", "chapters/"] {
         for file in fs::read_dir(root.join(folder)).expect("`scenarios/` exists") {
             let path = file.expect("`scenarios/` is readable").path();
-            if path.extension() != Some("raft".as_ref()) {
+            let name = path.file_stem().unwrap_or_default().to_string_lossy();
+            // The Finder and editors leave files of their own, some of them hidden.
+            if path.extension() != Some("raft".as_ref()) || name.starts_with('.') {
                 continue;
             }
-            let name = path.file_stem().unwrap_or_default().to_string_lossy();
             let text = fs::read_to_string(&path)
                 .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
             files.push((format!("{folder}{name}"), text));

@@ -81,15 +81,9 @@ fn built_in_scenarios_can_be_read() {
 #[test]
 fn article_figures_can_be_read() {
     let mut timed = 0;
-    for entry in fs::read_dir(repository().join("static/article")).unwrap() {
-        let path = entry.unwrap().path();
-        if path
-            .extension()
-            .is_some_and(|extension| extension == "raft")
-        {
-            let scenario = Scenario::parse(&fs::read_to_string(&path).unwrap()).unwrap();
-            timed += check(&path.to_string_lossy(), scenario, u64::MAX);
-        }
+    for path in crate::files::files_in(&repository().join("static/article"), "raft") {
+        let scenario = Scenario::parse(&fs::read_to_string(&path).unwrap()).unwrap();
+        timed += check(&path.to_string_lossy(), scenario, u64::MAX);
     }
     assert!(timed > 100, "{timed}");
 }

@@ -11,8 +11,8 @@ use crate::TaskResult;
 use crate::process::files_in;
 
 const OPT_OUT_FILE: &str = ".nojekyll";
-/// Hidden files that no page needs. Cargo and the Finder leave the last two behind.
-const UNNEEDED_FILES: [&str; 3] = [OPT_OUT_FILE, ".lock", ".DS_Store"];
+/// Hidden files that no page needs. Cargo leaves the second one behind.
+const UNNEEDED_FILES: [&str; 2] = [OPT_OUT_FILE, ".lock"];
 /// The beginnings of the names that Jekyll drops, including those of its default `exclude` setting.
 const DROPPED_PREFIXES: [&str; 8] = [
     "_",

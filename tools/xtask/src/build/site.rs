@@ -11,7 +11,8 @@ use crate::build::playground::DIST;
 use crate::build::{findings, jekyll, npm_package, playground, static_pages};
 use crate::install::tools;
 use crate::process::{
-    build_program, cargo, command, copy_folder, files_in, path_with, run as run_command,
+    build_program, cargo, command, copy_folder, files_in, path_with, remove_leftovers,
+    run as run_command,
 };
 use crate::workspace::target;
 
@@ -155,6 +156,7 @@ pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
     set_up_preprocessors(&mut mdbook, options)?;
     run_command(&mut mdbook)?;
+    remove_leftovers(folder)?;
 
     match options.base_url {
         Some(url) => fill_in_base_url(folder, url),

@@ -140,7 +140,13 @@ mod tests {
     fn for_each_figure(check: fn(&mut Playback, &str)) {
         for folder in ["../static/article", "../static/questions"] {
             let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-            let paths = folder.read_dir().unwrap().map(|file| file.unwrap().path());
+            // The Finder and editors leave hidden files behind.
+            let paths = folder
+                .read_dir()
+                .unwrap()
+                .flatten()
+                .filter(|file| !file.file_name().to_string_lossy().starts_with('.'))
+                .map(|file| file.path());
             for path in paths.filter(|path| path.extension() == Some("raft".as_ref())) {
                 let player = Player::new();
                 let text = std::fs::read_to_string(&path).unwrap();

@@ -51,7 +51,8 @@ fn scenarios_that_hide_entries() -> Vec<String> {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
         for file in folder.read_dir().unwrap() {
             let path = file.unwrap().path();
-            if path.extension() == Some("raft".as_ref()) {
+            let is_hidden = path.file_name().unwrap().to_string_lossy().starts_with('.');
+            if path.extension() == Some("raft".as_ref()) && !is_hidden {
                 texts.push(std::fs::read_to_string(path).unwrap());
             }
         }
