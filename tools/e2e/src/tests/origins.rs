@@ -19,6 +19,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         BLANK,
         sandboxed,
     ),
+    test(
+        "element_sends_no_recording_to_another_origin",
+        BLANK,
+        led_away,
+    ),
     test("element_explains_why_the_player_is_missing", HOST, missing),
     test("element_retries_a_stalled_download", BLANK, stalled),
     test("element_survives_hostile_attribute_values", BLANK, hostile),
@@ -259,6 +264,37 @@ fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const other = await outcome("player=/some/folder/ src=/element-test.raft");
         same("a policy that only has that word", other, "(resolved)");"#;
     script(browser, body)?;
+    browser.take_console_errors().map(drop)
+}
+
+/// An uploaded player can navigate without a script, with `<meta http-equiv="refresh">`.
+fn led_away(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    import(browser, "/raft-playground.js")?;
+    let other = json!(server.other_origin_url(BLANK));
+    let body = r#"
+        const [player] = mount("<raft-playground scenario=leader-crash></raft-playground>");
+        await player.state();
+        await new Promise((onload) => Object.assign(frameOf(player), { onload, src: other }));"#;
+    script(browser, &format!("const other = {other}; {body}"))?;
+
+    browser.switch_to_player_frame("raft-playground")?;
+    browser.run("window.received = []; onmessage = ({ data }) => received.push(data)")?;
+    browser.switch_to_frame(None)?;
+
+    // The element sends its recording after each load. Messages arrive in order.
+    let body = r#"
+        const frame = frameOf(players()[0]);
+        frame.dispatchEvent(new Event("load"));
+        frame.contentWindow.postMessage("last", "*");"#;
+    script(browser, body)?;
+
+    browser.switch_to_player_frame("raft-playground")?;
+    let body = r#"
+        await until(() => received.includes("last"));
+        same("the messages", received, ["last"]);"#;
+    script(browser, body)?;
+    browser.switch_to_frame(None)?;
+    script(browser, "mount('')")?;
     browser.take_console_errors().map(drop)
 }
 

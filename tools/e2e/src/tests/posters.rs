@@ -185,6 +185,8 @@ fn upload(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             { ...page, "Content-Security-Policy": "sandbox" },
             { ...page, "Content-Security-Policy": "default-src 'none'" },
             { ...page, "Content-Security-Policy": "default-src 'self'; script-src 'none'" },
+            { ...page, "Content-Security-Policy": "script-src 'self' 'nonce-a' 'strict-dynamic'" },
+            { ...page, "Content-Security-Policy": "script-src 'self'; script-src-elem 'none'" },
             { ...page, "Content-Security-Policy": "img-src *, script-src https://cdn.test" },
         ]) {
             headers = new Headers(inert);
