@@ -75,8 +75,13 @@ pub(crate) fn parse_timeout(text: &str) -> Result<Duration, String> {
 }
 
 impl ProgramArguments {
-    /// Starts the program, if there is one. `on_stderr` receives its standard error.
-    pub(crate) fn start(&self, on_stderr: Option<fn(&str)>) -> Result<Option<Harness>, String> {
+    /// Starts the program, if there is one. `on_stderr` receives its standard error, and
+    /// `directory` takes the place of `--output-dir`.
+    pub(crate) fn start(
+        &self,
+        on_stderr: Option<fn(&str)>,
+        directory: Option<&Path>,
+    ) -> Result<Option<Harness>, String> {
         let Some((program, arguments)) = self.command.split_first() else {
             return Ok(None);
         };
@@ -90,7 +95,7 @@ impl ProgramArguments {
 
         let mut harness = Harness::with_implementation(implementation)
             .fail_fast(self.fails_fast())
-            .output_dir(self.output_dir()?)
+            .output_dir(output_dir(directory.or(self.output_dir.as_deref()))?)
             .run_command(self.run_command());
         if let Some(reason) = harness.implementation().capabilities().invalid_number() {
             return Err(reason.to_owned());

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use std::fs::{self, Permissions};
-use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
@@ -92,7 +92,7 @@ fn read(path: &Path) -> String {
 }
 
 fn mode(path: &Path) -> u32 {
-    path.metadata().unwrap().permissions().mode() & 0o777
+    path.metadata().unwrap().permissions().mode() & 0o7777
 }
 
 fn files_in(folder: &Path) -> Vec<PathBuf> {
@@ -105,14 +105,18 @@ fn fmt_changes_only_the_named_file() {
     let checkout = Checkout::new();
     let scenario = checkout.path("a.raft");
     fs::write(&scenario, UNFORMATTED).unwrap();
-    fs::set_permissions(&scenario, Permissions::from_mode(0o640)).unwrap();
+    // This has an effect only if the test runs as root.
+    let _ = chown(&scenario, Some(1234), None);
+    let owner = scenario.metadata().unwrap().uid();
+    fs::set_permissions(&scenario, Permissions::from_mode(0o4750)).unwrap();
     for link in ["a.raft.new", ".raftworks-1.tmp"] {
         symlink(&checkout.outside, checkout.path(link)).unwrap();
     }
     fs::write(checkout.path(".raftworks-2.tmp"), PRECIOUS).unwrap();
 
     checkout.expect(0, "raftworks fmt a.raft");
-    assert_eq!((&*read(&scenario), mode(&scenario)), (FORMATTED, 0o640));
+    assert_eq!((&*read(&scenario), mode(&scenario)), (FORMATTED, 0o750));
+    assert_eq!(scenario.metadata().unwrap().uid(), owner);
     assert_eq!(read(&checkout.path(".raftworks-2.tmp")), PRECIOUS);
     assert_eq!(files_in(&checkout.root).len(), 4);
 }
@@ -211,6 +215,8 @@ fn a_directory_may_be_a_link_only_if_the_user_names_it() {
     assert_eq!(files_in(&elsewhere).len(), 0);
 
     checkout.expect(1, &format!("{test} --output-dir raftworks-failures"));
+    checkout.expect(2, &FUZZ.replace("--threads 1", "--shrink small"));
+    assert!(checkout.path("small").is_dir());
     checkout.expect(0, "raftworks new --lang js raft");
     assert_eq!(files_in(&elsewhere).len(), 3);
 }

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 
 /// Creates or replaces the file at `path`, by renaming a new temporary file.
 ///
-/// A symbolic link at `path` is replaced, not followed. A regular file keeps its permissions.
+/// A symbolic link at `path` is replaced, not followed. A regular file keeps its permissions,
+/// except for setuid and setgid, and its owner if we may set that.
 ///
 /// # Errors
 ///
@@ -42,12 +43,26 @@ fn create_temporary(path: &Path) -> io::Result<(PathBuf, File)> {
 /// Writes and closes the file that is to replace `old`.
 fn fill(mut file: File, text: &str, old: &Path) -> io::Result<()> {
     if let Some(metadata) = regular_file(old) {
-        file.set_permissions(metadata.permissions())?;
+        copy_access(&metadata, &file)?;
     }
     file.write_all(text.as_bytes())?;
 
     // Some file systems report a full disk only now.
     file.sync_all()
+}
+
+#[cfg(unix)]
+fn copy_access(old: &Metadata, file: &File) -> io::Result<()> {
+    use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
+
+    // Only root may give a file away.
+    _ = fchown(file, Some(old.uid()), Some(old.gid()));
+    file.set_permissions(fs::Permissions::from_mode(old.mode() & 0o777))
+}
+
+#[cfg(not(unix))]
+fn copy_access(old: &Metadata, file: &File) -> io::Result<()> {
+    file.set_permissions(old.permissions())
 }
 
 fn regular_file(path: &Path) -> Option<Metadata> {

@@ -98,7 +98,7 @@ const NOT_FOR_CONFORMANCE: [&str; 6] = [
 
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let mut source = arguments.source.source(arguments.file.as_deref())?;
-    let harness = arguments.program.start(None)?;
+    let harness = arguments.program.start(None, arguments.shrink.as_deref())?;
     if arguments.conformance
         && let Some(harness) = &harness
     {
@@ -108,11 +108,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let stop = interrupt_flag();
     let mut program = None;
     if let Some(harness) = harness {
-        let directory = arguments
-            .shrink
-            .as_deref()
-            .unwrap_or(arguments.program.output_dir()?);
-        let harness = harness.output_dir(directory).stop_flag(Arc::clone(&stop));
+        let harness = harness.stop_flag(Arc::clone(&stop));
         program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }
 

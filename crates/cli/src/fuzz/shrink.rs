@@ -51,7 +51,7 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     // clap requires a file or `--seed`, so the default is never used.
     let own_seed = source.given_scenario().map(|scenario| scenario.seed);
     let seed = arguments.seed.or(own_seed).unwrap_or_default();
-    if let Some(harness) = arguments.program.start(None)? {
+    if let Some(harness) = arguments.program.start(None, None)? {
         let harness = source.use_program(harness)?;
         return shrink_program(arguments, harness, &source, seed);
     }

@@ -117,7 +117,7 @@ fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run
 
 fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
     let (run, link_time) = arguments.played.open()?;
-    let Some(harness) = arguments.program.start(Some(status))? else {
+    let Some(harness) = arguments.program.start(Some(status), None)? else {
         return play(arguments, run, link_time, None);
     };
 
