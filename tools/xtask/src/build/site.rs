@@ -155,6 +155,13 @@ pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
     let mut mdbook = command("mdbook");
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
     set_up_preprocessors(&mut mdbook, options)?;
+
+    // mdBook reads every file among the theme's fonts, so it gets a copy without leftovers.
+    let theme = target("book-theme");
+    let _ = std::fs::remove_dir_all(&theme);
+    copy_folder("docs/theme", &theme)?;
+    mdbook.env("MDBOOK_OUTPUT__HTML__THEME", theme);
+
     run_command(&mut mdbook)?;
     remove_leftovers(folder)?;
 
