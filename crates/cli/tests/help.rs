@@ -115,7 +115,7 @@ mod python {
             words(command).into_iter().any(|word| {
                 let is_file = word
                     .rsplit_once('.')
-                    .is_some_and(|(stem, extension)| stem != "*" && extension == "raft");
+                    .is_some_and(|(_, extension)| extension == "raft");
                 is_file || built_in.iter().any(|name| name == word)
             })
         }
@@ -126,6 +126,10 @@ mod python {
             // The examples call the user's program `adapter.py`.
             install(&example(&[]));
             std::fs::rename(temp_path("raft.py"), temp_path("adapter.py")).unwrap();
+            // Those of `fmt` need files of the user's own.
+            for name in ["crash.raft", "partition.raft"] {
+                std::fs::write(temp_path(name), "servers 3\n").unwrap();
+            }
 
             let names = built_in_names();
             let mut helps = help("");

@@ -9,12 +9,14 @@ use serde_json::Value;
 
 use crate::TaskResult;
 use crate::install::tools;
-use crate::process::{cargo, command, format_command, output, run};
+use crate::process::{cargo, command, files_in, format_command, output, run};
 use crate::workspace::{target, target_directory};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> TaskResult {
-    run(command("actionlint").env("PATH", tools::actionlint()?))
+    run(command("actionlint")
+        .args(files_in(".github/workflows")?)
+        .env("PATH", tools::actionlint()?))
 }
 
 /// Packages the published crates, and builds each one from its package alone. Fails if Cargo warns.
