@@ -56,6 +56,18 @@ fn a_removal_that_only_a_crashed_server_has_does_not_count() {
 }
 
 #[test]
+fn a_paused_leader_counts_as_little_as_a_crashed_one() {
+    let [paused, crashed] = ["pause", "crash"].map(|fault| {
+        let text = format!(
+            "servers 4\nat 10ms campaign 1\nat 500ms crash 4\nat 1s isolate 1\n\
+             at 1010ms remove 3 by 1\nat 1100ms {fault} 1\nat 1200ms heal\n"
+        );
+        members(&world_at(&text, 2_900))
+    });
+    assert_eq!((paused.quorums.election, paused.roles), (3, crashed.roles));
+}
+
+#[test]
 fn a_snapshot_does_not_supersede_the_configuration_in_it() {
     let text = "servers 3\nat 10ms campaign 1\nat 400ms snapshot all\nat 500ms crash 3\n\
                 at 1s isolate 1\nat 1010ms remove 3 by 1\nat 1100ms crash 1\nat 1200ms heal\n";
@@ -88,7 +100,7 @@ fn a_configuration_whose_server_cannot_win_does_not_count() {
     );
 }
 
-/// Returns a scenario in which S1 starts membership changes among cuts, and most often crashes.
+/// Returns a scenario in which S1 starts membership changes among cuts, and most often stops.
 fn random_scenario(seed: u64) -> String {
     let mut rng = Rng::new(seed);
     let servers = rng.between(4, 6);
@@ -114,7 +126,7 @@ fn random_scenario(seed: u64) -> String {
         writeln!(text, "at {time_ms}ms {action}").unwrap();
     }
 
-    let last = rng.pick("crash 1; crash 1; crash 1; heal");
+    let last = rng.pick("crash 1; crash 1; pause 1; heal");
     write!(text, "at 630ms {last}\nat 631ms heal\n").unwrap();
     text
 }

@@ -15,7 +15,7 @@ use yew::prelude::*;
 use super::controls::{line_hint, segment};
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
-use crate::player::UpdateRate;
+use crate::player::{Playback, UpdateRate};
 
 type Roles = Vec<(ServerId, MemberRole)>;
 
@@ -52,8 +52,13 @@ impl Verdict {
 #[component]
 pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| members(run.world()));
-    // The roles that the user has chosen for all servers. Empty before a choice and once applied.
+    // The roles that the user has chosen for all servers. Empty before a choice, once applied, and
+    // in another run.
     let draft = use_state(Roles::new);
+    use_effect_with(ui.player.read(Playback::run_id), {
+        let draft = draft.setter();
+        move |_| draft.set(Roles::new())
+    });
 
     // A draft counts only while it has one role per server. Adding a server, or rewinding to before
     // one was added, makes it void.
@@ -101,7 +106,7 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
                     { verdict.note.as_deref().map(capitalize) }
                 </p>
             </div>
-            <p aria-live="polite">{ summary(&view) }</p>
+            <p>{ summary(&view) }</p>
             { line_hint(ui, example) }
         </div>
     }

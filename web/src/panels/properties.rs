@@ -29,6 +29,7 @@ pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
 fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
     let (class, glyph, verdict) = match status {
         PropertyStatus::Holds => ("holds", Some(Icon::Check), t!("properties-holds")),
+        PropertyStatus::HoldsInPart => ("in-part", None, t!("properties-holds-in-part")),
         PropertyStatus::NotChecked => ("unchecked", None, t!("properties-not-checked")),
         PropertyStatus::Violated {
             is_warning: true, ..
@@ -43,6 +44,11 @@ fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
                 { with_identifiers(property_meaning(property)) }
                 if property == Property::Linearizability {
                     { " " }{ t!("properties-stale-reads") }
+                } else if property == Property::LeaderCompleteness {
+                    { " " }{ t!("properties-committed-entries") }
+                }
+                if *status == PropertyStatus::HoldsInPart {
+                    { " " }{ t!("properties-unjustified-commit") }
                 }
             </p>
             if let PropertyStatus::Violated { event, detail, .. } = status {

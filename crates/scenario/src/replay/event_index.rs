@@ -28,6 +28,8 @@ pub struct RoleChange {
     pub paused: bool,
     /// The server's term after the change.
     pub term: Term,
+    /// The leader that the server followed just before the change, if it knew one.
+    pub followed: Option<ServerId>,
 }
 
 /// An advance of a leader's commit index.
@@ -47,6 +49,8 @@ pub struct EventIndex {
     /// Most recent role change of each server, indexed by lane. Its length is the number of server
     /// lanes that `summaries` assumes, so `move_client_lanes` must run before the length changes.
     latest: Vec<RoleChange>,
+    /// The leader that each server follows, indexed like `latest`.
+    leaders: Vec<Option<ServerId>>,
     /// Number of servers at the start of the run.
     initial_servers: usize,
     commits: ChunkedVec<CommitRecord>,
@@ -57,6 +61,7 @@ impl EventIndex {
     pub(crate) fn new(world: &ScenarioWorld) -> EventIndex {
         let mut event_index = EventIndex {
             initial_servers: world.hosts().len(),
+            leaders: world.hosts().iter().map(leader_of).collect(),
             ..EventIndex::default()
         };
         for host in world.hosts() {
@@ -119,12 +124,17 @@ impl EventIndex {
     fn add_server(&mut self, initial: RoleChange) {
         self.move_client_lanes(self.latest.len() + 1);
         self.latest.push(initial);
+        self.leaders.push(None);
         self.role_changes.push(initial);
     }
 
     fn record_role_changes(&mut self, world: &ScenarioWorld, event: &Event) {
-        for (host, latest) in world.hosts().iter().zip(&mut self.latest) {
-            let change = role_change_of(host, event.number, event.time);
+        let known = self.latest.iter_mut().zip(&mut self.leaders);
+        for (host, (latest, leader)) in world.hosts().iter().zip(known) {
+            let change = RoleChange {
+                followed: std::mem::replace(leader, leader_of(host)),
+                ..role_change_of(host, event.number, event.time)
+            };
             if change.role != latest.role
                 || change.paused != latest.paused
                 || change.term != latest.term
@@ -172,6 +182,7 @@ impl EventIndex {
         // Servers that were added after `moment` lose their lanes.
         self.move_client_lanes(world.hosts().len());
         self.latest.truncate(world.hosts().len());
+        self.leaders = world.hosts().iter().map(leader_of).collect();
 
         // The initial states have event number 0, but must survive a truncation to moment 0.
         let initial = self.initial_servers;
@@ -197,5 +208,15 @@ fn role_change_of(host: &Host, number: u64, time: Time) -> RoleChange {
         role: host.is_up().then(|| node.role()),
         paused: host.is_paused(),
         term: node.term(),
+        followed: None,
     }
+}
+
+/// Returns the leader that `host` follows.
+fn leader_of(host: &Host) -> Option<ServerId> {
+    let node = host.node();
+    if !host.is_up() || node.role() != Role::Follower {
+        return None;
+    }
+    node.leader()
 }

@@ -310,6 +310,13 @@ fn vote_refused(server: ServerId, prefix: &str, reason: &VoteRefusal) -> Sentenc
                 candidate = for_candidate
             )
         }
+        // Without the rule `vote-by-last-term`, a log that is more up to date can be refused.
+        VoteRefusal::LogBehind { candidate, voter } if candidate > voter => sentence!(
+            "note-log-shorter",
+            refusal = prefix,
+            candidate_index = candidate.index,
+            index = voter.index
+        ),
         VoteRefusal::LogBehind { candidate, voter } => {
             sentence!(
                 "note-log-behind",

@@ -4,12 +4,12 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Address, Body, Command, CommandResult, Effect, Event, EventKind, Invocation,
-    LossReason, Message, MessageId, Note, Packet, ResponseBody, ServerId,
+    LossReason, Message, MessageId, MessageKind, Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;
 use super::actions::action_sentence;
-use super::decisions::{log_decision, note_sentence, weight};
+use super::decisions::{entry_range, log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
 use super::names::{command, message_name, read_of, value_or_nothing};
 use super::outcomes::{common_fault_sentence, two_way_cut};
@@ -83,10 +83,10 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::Lost {
             message, reason, ..
         } => loss_sentence(*message, *reason),
-        EventKind::DeadlinePassed { server } if event.sent.is_empty() => {
-            sentence!("event-timer-expires", server)
+        EventKind::DeadlinePassed { server } if append_receivers(event).next().is_some() => {
+            sentence!("event-sends-heartbeats", server)
         }
-        EventKind::DeadlinePassed { server } => sentence!("event-sends-heartbeats", server),
+        EventKind::DeadlinePassed { server } => sentence!("event-timer-expires", server),
         EventKind::Written { server, .. } => sentence!("event-written", server),
         EventKind::WriteFailed { server, .. } => sentence!("event-write-failed", server),
         EventKind::Polled { server } => sentence!("event-polled", server),
@@ -177,7 +177,7 @@ fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
 
 fn delivery_sentence(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
     match packet {
-        Packet::Raft(message) => raft_sentence(id, message),
+        Packet::Raft(message) => raft_sentence(event, id, message),
         Packet::Request(request) => request_sentence(event, id.to, &request.invocation),
         Packet::Response(response) if is_ignored(event, &response.body) => {
             sentence!("event-late-response", client = subject(id.to))
@@ -187,14 +187,43 @@ fn delivery_sentence(event: &Event, id: MessageId, packet: &Packet) -> Sentence 
     }
 }
 
+/// Returns the receiver of each `AppendEntries` that `event` has sent.
+fn append_receivers(event: &Event) -> impl Iterator<Item = Address> {
+    let appends = event.sent.iter();
+    appends
+        .filter(|id| id.kind == MessageKind::AppendEntries)
+        .map(|id| id.to)
+}
+
 /// Describes the arrival of a Raft message that has led to no important decision.
-fn raft_sentence(id: MessageId, message: &Message<Command>) -> Sentence {
+///
+/// The message may still have had an effect, and a rule may be disabled. So the sentence names only
+/// effects that `event` shows.
+fn raft_sentence(event: &Event, id: MessageId, message: &Message<Command>) -> Sentence {
     let (from, to) = (message.from, message.to);
+    let is_timer_reset = |(_, note): &(ServerId, Note)| matches!(note, Note::TimerReset { .. });
+
     match &message.body {
-        Body::AppendEntries { entries, .. } if entries.is_empty() => {
-            sentence!("event-heartbeat", follower = to, leader = from)
+        Body::AppendEntries { entries, .. } => match (entries.first(), entries.last()) {
+            (Some(first), Some(last)) => {
+                let entries = entry_range(first.index.0, last.index.0);
+                sentence!(
+                    "event-receives-entries",
+                    follower = to,
+                    entries,
+                    leader = from
+                )
+            }
+            _ if event.notes.iter().any(is_timer_reset) => {
+                sentence!("event-heartbeat", follower = to, leader = from)
+            }
+            _ => sentence!("event-heartbeat-only", follower = to, leader = from),
+        },
+        Body::AppendEntriesRejected { .. }
+            if append_receivers(event).any(|receiver| receiver == id.from) =>
+        {
+            sentence!("event-retries-append", leader = to, follower = from)
         }
-        Body::AppendEntries { .. } => sentence!("event-has-all", follower = to, leader = from),
         Body::AppendEntriesAccepted { match_index, .. } => {
             sentence!(
                 "event-acknowledges",
@@ -226,7 +255,7 @@ fn raft_sentence(id: MessageId, message: &Message<Command>) -> Sentence {
         }
         Body::ReadIndex { .. } => sentence!("event-asks-leader", server = from),
         _ => sentence!(
-            "event-changes-nothing",
+            "event-reaches",
             message = with_article(message_name(id.kind)),
             from = address(id.from),
             to = address(id.to)
@@ -389,6 +418,25 @@ mod tests {
             let text = format!("servers 3; {actions}").replace("; ", "\nat 1ms ");
             assert_eq!(last_event_text(run_of(&text, 1_000).world()), expected);
         }
+    }
+
+    #[test]
+    fn the_refusal_that_starts_a_repair_is_said_to_do_so() {
+        let all = sentences(
+            "servers 5\nat 1ms timeout 1\nat 1s crash 1\nat 1010ms campaign 2\nat 2s restart 1\n",
+        );
+        let retry = "S2 learns that S1 refused an AppendEntries, and sends it another.";
+        assert_eq!(count(&all, retry), 1);
+    }
+
+    #[test]
+    fn a_heartbeat_resets_the_timer_only_with_that_rule() {
+        let text = "servers 3\nat 1ms timeout 1\n";
+        assert!(count(&sentences(text), "resets its election timer") > 0);
+
+        let all = sentences(&format!("rule timer-after-append off\n{text}"));
+        assert!(count(&all, "receives a heartbeat") > 0);
+        assert_eq!(count(&all, "resets its election timer"), 0);
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Describes the events of an [external](raftworks_sim::external) implementation.
 //!
-//! The sentences for the core give reasons, as in "counts enough replicas of its entry 2, and
-//! commits it". Another implementation gives no reasons and may have bugs, so these sentences
-//! report only what was observed.
+//! The sentences for the core give reasons, as in "times out waiting for a leader". Another
+//! implementation gives no reasons and may have bugs, so these sentences report only what was
+//! observed.
 
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{

@@ -4,7 +4,7 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
-use raftworks_sim::{ClientId, DeliveryOutcome, Host, MessageId, Role, ServerId, Time};
+use raftworks_sim::{Address, ClientId, DeliveryOutcome, Host, MessageId, Role, ServerId, Time};
 
 use super::status::{Claim, cluster_status};
 use crate::controls::is_isolated;
@@ -25,7 +25,7 @@ pub fn selection_caption(
     let sentences = match selection {
         Selection::Server(id) => world.host(id).map(|host| server(world, host, now)),
         Selection::Link(a, b) => link(world, a, b),
-        Selection::Message(id) => Some(message(world, id)),
+        Selection::Message(id) => Some(message(world, id, now)),
         Selection::Client(id) => client(world, id),
         Selection::Cluster | Selection::Nothing => Some(vec![t!("command-settings").to_owned()]),
     };
@@ -204,13 +204,19 @@ fn link(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<String>> 
     Some(sentences)
 }
 
-fn message(world: &ScenarioWorld, id: MessageId) -> Vec<String> {
+fn message(world: &ScenarioWorld, id: MessageId, now: Time) -> Vec<String> {
     let fate = match world.in_flight_message(id) {
         None => t!("selected-gone").to_owned(),
         Some(message) if message.held_at.is_some() => t!("selected-held").to_owned(),
         Some(message) if message.outcome != DeliveryOutcome::Arrives => {
             describe::capitalize(describe::delivery_name(message.outcome)) + "."
         }
+        Some(message) if message.arrives_at < now => match id.to {
+            Address::Server(server) if world.host(server).is_some_and(Host::is_paused) => {
+                t!("selected-waits-for-resume", server)
+            }
+            _ => t!("selected-queued").to_owned(),
+        },
         Some(message) if is_receiver_down(world, message) => t!(
             "selected-receiver-down",
             time = i18n::time(message.arrives_at.0)
@@ -256,6 +262,24 @@ mod tests {
     fn cluster(lines: &str) -> Run {
         let text = format!("servers 3;latency 10ms;at 1ms campaign 1;{lines}");
         run_of(&text.replace(';', "\n"), 1_000_000)
+    }
+
+    #[test]
+    fn a_message_is_never_due_in_the_past() {
+        for (fault, fate) in [
+            ("pause 2", "It waits until S2 resumes."),
+            (
+                "slow 2 900ms",
+                "It has arrived, and has not been processed yet.",
+            ),
+        ] {
+            let run = cluster(&format!("at 500ms {fault}"));
+            let world = run.world();
+            let oldest = world
+                .in_flight_messages()
+                .min_by_key(|message| message.sent_at);
+            assert_eq!(message(world, oldest.unwrap().id, world.now())[2], fate);
+        }
     }
 
     #[track_caller]

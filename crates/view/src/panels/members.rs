@@ -4,7 +4,7 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
-    Action, Configuration, MemberChange, MemberSettings, Members, Mode, Quorums, ServerId,
+    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, ServerId,
 };
 
 use crate::describe::servers;
@@ -39,16 +39,15 @@ pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
     }
 }
 
-/// Returns the leader's configuration or, if there is no leader, that of the
-/// [authority](QuorumAnalysis::authority).
+/// Returns the configuration of the [acting leader](QuorumAnalysis::acting_leader), as the status
+/// does, or else that of the [authority](QuorumAnalysis::authority).
 pub fn effective_configuration(world: &ScenarioWorld) -> Option<&Configuration> {
-    let leader = world.leader().and_then(|id| world.host(id));
-    if let Some(leader) = leader {
+    let analysis = QuorumAnalysis::new(world);
+    if let Some(leader) = analysis.acting_leader() {
         return Some(leader.node().configuration());
     }
 
-    let authority = QuorumAnalysis::new(world).authority();
-    let configuration = authority.node().configuration();
+    let configuration = analysis.authority().node().configuration();
     configuration.members().is_some().then_some(configuration)
 }
 
@@ -73,6 +72,8 @@ pub struct MembersView {
     pub majority: bool,
     /// The leader, to which membership changes are submitted.
     pub leader: Option<ServerId>,
+    /// Whether that leader is paused.
+    pub is_leader_paused: bool,
 }
 
 /// Returns the cluster's current membership.
@@ -92,6 +93,7 @@ pub fn members(world: &ScenarioWorld) -> MembersView {
 
     let majority = Quorums::majority(members.map_or(0, |members| members.voters().len()));
     let quorums = members.map_or(majority, Members::quorums);
+    let leader = world.leader();
     MembersView {
         roles,
         outgoing: configuration
@@ -99,7 +101,10 @@ pub fn members(world: &ScenarioWorld) -> MembersView {
             .map_or(Vec::new(), |outgoing| outgoing.voters().to_vec()),
         quorums,
         majority: quorums == majority,
-        leader: world.leader(),
+        leader,
+        is_leader_paused: leader
+            .and_then(|id| world.host(id))
+            .is_some_and(Host::is_paused),
     }
 }
 
@@ -130,6 +135,7 @@ pub fn reconfiguration(roles: &[(ServerId, MemberRole)]) -> Result<Action, Strin
 /// leader that handles membership changes.
 pub fn summary(view: &MembersView) -> String {
     let leader = match view.leader {
+        Some(leader) if view.is_leader_paused => t!("members-paused-leader", leader),
         Some(leader) => t!("members-leader", leader),
         None => t!("members-no-leader").to_owned(),
     };

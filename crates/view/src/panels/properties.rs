@@ -1,7 +1,7 @@
 //! View model of the Properties panel: the five guarantees of the paper's Figure 3, and
 //! linearizability. The invariants that support them appear only once they are violated.
 
-use raftworks_check::{LinearizabilityResult, PROPERTIES, Property};
+use raftworks_check::{LinearizabilityResult, PROPERTIES, Property, Violation};
 use raftworks_scenario::ScenarioWorld;
 
 /// The steps that each update of the panel may spend on the search for a linearization.
@@ -12,6 +12,9 @@ const SEARCH_BUDGET: u64 = 10_000;
 pub enum PropertyStatus {
     /// The property has been evaluated, and has always held.
     Holds,
+    /// Leader Completeness has held for the entries that were committed by Raft's rules, but a server
+    /// has also committed one against them, which that check does not cover.
+    HoldsInPart,
     /// Nothing has happened that the property is about, or its check has reached no result.
     NotChecked,
     /// The property has been violated.
@@ -57,6 +60,11 @@ fn status(world: &ScenarioWorld, property: Property) -> PropertyStatus {
     if is_undecided || world.evaluations(property) == 0 {
         return PropertyStatus::NotChecked;
     }
+
+    let is_unjustified = |violation: &Violation| violation.property == Property::CommitJustified;
+    if property == Property::LeaderCompleteness && world.violations().iter().any(is_unjustified) {
+        return PropertyStatus::HoldsInPart;
+    }
     PropertyStatus::Holds
 }
 
@@ -80,6 +88,35 @@ mod tests {
             [Holds, NotChecked, Holds, Holds, Holds, NotChecked]
         );
         assert_eq!(statuses(2_000_000), vec![Holds; 6]);
+    }
+
+    /// The oracle takes each server's word for what is committed.
+    #[test]
+    fn leader_completeness_never_simply_holds_if_a_leader_lacks_a_committed_entry() {
+        let mut incomplete = 0;
+        for rule in raftworks_sim::Rule::all() {
+            let mut run = run_of(crate::scenarios::rule_examples::example(rule), 0);
+            let mut commits = std::collections::BTreeSet::new();
+            let mut is_lacking = false;
+            while run.next_event_by(run.scenario().until).is_some() {
+                let leaders = run.world().hosts().iter();
+                for node in leaders
+                    .filter(|host| host.is_leader())
+                    .map(|host| host.node())
+                {
+                    let log = node.log();
+                    let committed = log.get(node.commit_index());
+                    commits.extend(committed.map(|entry| (node.term(), entry.position())));
+                    is_lacking |= commits.iter().any(|&(term, entry)| {
+                        term < node.term() && entry.index > log.base().index && !log.contains(entry)
+                    });
+                }
+                let is_plain = || status(run.world(), Property::LeaderCompleteness) == Holds;
+                assert!(!(is_lacking && is_plain()), "{}", rule.name());
+            }
+            incomplete += u32::from(is_lacking);
+        }
+        assert!(incomplete >= 7, "{incomplete}");
     }
 
     #[test]

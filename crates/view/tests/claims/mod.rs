@@ -17,6 +17,7 @@
 //! - `health_check`: the oracles for the note beside an action.
 //! - `history`: the oracles for the report of `raftworks run --explain`.
 //! - `words`: the oracles for the words on messages and labels, at every event.
+//! - `panels`: the oracles for Events, Requests and Failure detection, on the runs of `words`.
 //! - `reports`: the oracles for everything else.
 
 mod fates;
@@ -24,6 +25,7 @@ mod fork;
 mod health_check;
 mod history;
 mod journal;
+mod panels;
 mod reports;
 mod requests;
 mod rule_examples;

@@ -106,12 +106,13 @@ impl Status {
 }
 
 /// Returns the configuration that decides how `host` is drawn. Rival leaders can disagree about the
-/// members, so the leader of the server's own term takes precedence.
+/// members, so a running leader of the server's own term takes precedence.
 fn configuration_for<'a>(world: &'a ScenarioWorld, host: &Host) -> Option<&'a Configuration> {
     world
         .hosts()
         .iter()
-        .filter(|other| other.is_leader() && other.node().term() == host.node().term())
+        .filter(|other| other.is_running() && other.is_leader())
+        .filter(|leader| leader.node().term() == host.node().term())
         .map(|leader| leader.node().configuration())
         .find(|configuration| configuration.contains(host.id()))
         .or_else(|| effective_configuration(world))

@@ -7,7 +7,7 @@
 mod draw;
 mod linearization;
 
-use linearization::{applied_commands, linearization_point};
+use linearization::Writes;
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{LinearizabilityResult, OperationRecord};
 use raftworks_scenario::{Run, ScenarioWorld};
@@ -180,11 +180,10 @@ impl HistoryDiagram {
 
     fn find_linearization_points(&mut self, world: &ScenarioWorld, to_us: u64) {
         let history = world.history();
-        let records = history.records();
-        let applied = applied_commands(records.take_while(|record| record.invoked.time.0 <= to_us));
+        let writes = Writes::new(history, to_us);
         for bar in &mut self.bars {
             let record = history.get(bar.number);
-            bar.linearized_at_us = record.and_then(|record| linearization_point(&applied, record));
+            bar.linearized_at_us = record.and_then(|record| writes.linearization_point(record));
         }
     }
 
@@ -292,27 +291,36 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
 /// Describes operation `number` in one sentence, for tooltips and screen readers.
 pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     let record = run.latest().history().get(number)?;
-    let applied = applied_commands(run.latest().history().records());
-    let point = linearization_point(&applied, record);
+    let writes = Writes::new(run.latest().history(), u64::MAX);
+    let point = writes.linearization_point(record);
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
         (Some(at), None) => t!("panel-saw", time = time(at)),
         (None, _) => String::new(),
     };
 
-    Some(t!(
+    let sentence = t!(
         "panel-operation",
         client = client_name(record.client.0),
         invocation = record.invocation,
         asked = time(record.invoked.time.0),
         effect,
         end = describe_end(record)
-    ))
+    );
+    if writes.is_stale(record) {
+        return Some(sentence + " " + t!("panel-stale-read"));
+    }
+    Some(sentence)
 }
 
 fn describe_end(record: &OperationRecord) -> String {
     match &record.status {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
+        OperationStatus::Abandoned { at }
+            if record.effect.is_none() && !is_read(&record.invocation) =>
+        {
+            t!("panel-abandoned.write", time = time(at.time.0))
+        }
         OperationStatus::Abandoned { at } => t!("panel-abandoned", time = time(at.time.0)),
         OperationStatus::Failed { at, by } => {
             let failed = describe::response_name(&ResponseBody::Failed);

@@ -185,3 +185,46 @@ fn following_the_playhead_keeps_an_operation_in_view() {
         assert_eq!(HistoryDiagram::new(&run, from, to, 400.0).bars.len(), 1);
     }
 }
+
+/// Returns the sentence about the last request of a cluster in which S3 is isolated after x = 1.
+fn last_request(lines: &str) -> String {
+    let text = format!(
+        "servers 3; election-timeout 10s..11s; at 10ms campaign 1; at 100ms write x=1 to 1; \
+         at 200ms isolate 3; {lines}"
+    );
+    let run = run_of(&text.replace("; ", "\n"), 2_000_000);
+    describe_operation(&run, run.world().history().len() - 1).unwrap()
+}
+
+#[test]
+fn a_read_has_a_point_only_if_its_value_was_current() {
+    // The lines, and whether the read has a point and is called stale.
+    for (lines, expected) in [
+        ("at 300ms write x=2 to 1", (false, true)),
+        ("at 300ms write y=2 to 1", (true, false)),
+        ("at 300ms cas x 5 2 to 1", (true, false)),
+        (
+            "at 300ms write x=2 to 1; at 400ms write x=1 to 1",
+            (true, false),
+        ),
+        // The write takes effect, but its client never learns that.
+        ("at 300ms write x=2 to 1; at 301ms abandon", (false, false)),
+    ] {
+        let text = last_request(&format!("{lines}; at 900ms read x stale to 3"));
+        let found = (text.contains("as of 0.900 s"), text.contains("is stale"));
+        assert_eq!(found, expected, "{lines}: {text}");
+    }
+}
+
+#[test]
+fn only_a_write_without_an_effect_may_still_take_one() {
+    for (request, may_take_effect) in [
+        ("write x=2 to 1", false),
+        ("read x to 1", false),
+        ("isolate 1; at 300ms write x=2 to 1", true),
+    ] {
+        let text = last_request(&format!("at 300ms {request}; at 301ms abandon"));
+        assert!(text.contains("abandoned at 0.301 s"), "{text}");
+        assert_eq!(text.contains("may still"), may_take_effect, "{text}");
+    }
+}

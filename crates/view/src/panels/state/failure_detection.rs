@@ -1,134 +1,109 @@
 //! Measures how quickly and how accurately followers detect that the leader has failed.
 
-use raftworks_scenario::{EventTag, Run};
-use raftworks_sim::{Host, Role, ServerId, Time};
+use raftworks_scenario::{EventIndex, EventTag, RoleChange, Run};
+use raftworks_sim::host::host_index;
+use raftworks_sim::{Role, ServerId, Time};
 
 use super::StateColumn;
 use crate::{i18n, t};
 
-/// A follower's election timeout, viewed as a suspicion that the leader has failed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Suspicion {
-    by: ServerId,
-    leader: ServerId,
-    since: Time,
-    /// Time since the leader failed or stepped down, or `None` if it was still leading.
-    detection_delay_us: Option<u64>,
+/// One server's record as a detector of failed leaders, and as a leader.
+#[derive(Clone, Default)]
+struct Detector {
+    /// The leader that the server followed when it timed out, and the time of that timeout. It lasts
+    /// until the server follows a leader again, becomes one or crashes.
+    suspect: Option<(ServerId, Time)>,
+    is_campaigning: bool,
+    suspicions: u64,
+    /// The number of suspicions of a leader that was still leading.
+    false_alarms: u64,
+    /// The time from a leader's failure to the timeout, for the latest suspicion that was true.
+    detection_time_us: Option<u64>,
+    leadership: Leadership,
 }
 
-/// The suspicions up to the playhead.
-struct Suspicions {
-    /// In chronological order.
-    all: Vec<Suspicion>,
-    /// For each server, whether it is a candidate or pre-candidate at the playhead.
-    campaigning: Vec<bool>,
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Leadership {
+    #[default]
+    Never,
+    Active,
+    /// The leader crashed, paused or stepped down at this time.
+    Ended(Time),
 }
 
-/// The server that was most recently seen leading.
-#[derive(Clone, Copy)]
-struct LastLeader {
-    id: ServerId,
-    /// The time at which it crashed, paused or stepped down, if it has.
-    failed_at: Option<Time>,
-}
-
-fn suspicions(run: &Run) -> Suspicions {
-    let hosts = run.world().hosts().len();
-    let Some(index) = run.event_index() else {
-        return Suspicions {
-            all: Vec::new(),
-            campaigning: vec![false; hosts],
-        };
-    };
-
-    // The first record for each server holds its initial role and belongs to no event.
-    let past = index
-        .role_changes()
-        .iter()
-        .enumerate()
-        .take_while(|(position, change)| *position < hosts || change.number < run.moment());
-
-    let mut all = Vec::new();
-    let mut roles: Vec<Option<Role>> = vec![None; hosts];
-    let mut last_leader: Option<LastLeader> = None;
-    for (_, change) in past {
-        let Some(role) = roles.get_mut(change.server.0 as usize - 1) else {
-            continue;
-        };
-        let was_follower = *role == Some(Role::Follower);
-        *role = change.role;
-
-        if change.role == Some(Role::Leader) && !change.paused {
-            last_leader = Some(LastLeader {
-                id: change.server,
-                failed_at: None,
-            });
-        } else if let Some(leader) = &mut last_leader
-            && leader.id == change.server
-            && leader.failed_at.is_none()
-        {
-            leader.failed_at = Some(change.time);
+impl Detector {
+    fn observe(&mut self, change: &RoleChange) {
+        self.is_campaigning = matches!(change.role, Some(Role::Candidate | Role::PreCandidate));
+        if change.followed.is_some() || matches!(change.role, None | Some(Role::Leader)) {
+            self.suspect = None;
         }
 
-        // An election started by an action or a leadership transfer is not a suspicion.
-        let summary = index.summaries().get(change.number as usize);
-        let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
-        let starts_election = was_follower && is_campaigning(change.role) && timed_out;
-        if starts_election
-            && let Some(leader) = last_leader
-            && leader.id != change.server
-        {
-            all.push(Suspicion {
-                by: change.server,
-                leader: leader.id,
-                since: change.time,
-                detection_delay_us: leader.failed_at.map(|at| change.time.0 - at.0),
-            });
+        if change.role == Some(Role::Leader) && !change.paused {
+            self.leadership = Leadership::Active;
+        } else if self.leadership == Leadership::Active {
+            self.leadership = Leadership::Ended(change.time);
         }
     }
 
-    let campaigning = roles.iter().map(|role| is_campaigning(*role)).collect();
-    Suspicions { all, campaigning }
+    fn suspect(&mut self, leader: ServerId, leadership: Leadership, now: Time) {
+        match leadership {
+            // A forged message can make a server follow one that has never led.
+            Leadership::Never => return,
+            Leadership::Active => self.false_alarms += 1,
+            Leadership::Ended(at) => self.detection_time_us = Some(now.0 - at.0),
+        }
+        self.suspicions += 1;
+        self.suspect = Some((leader, now));
+    }
 }
 
-fn is_campaigning(role: Option<Role>) -> bool {
-    matches!(role, Some(Role::Candidate | Role::PreCandidate))
+/// Returns each server's record up to the playhead.
+fn detectors(run: &Run, index: &EventIndex) -> Vec<Detector> {
+    let mut detectors = vec![Detector::default(); run.world().hosts().len()];
+    for change in index.role_changes().iter() {
+        if change.number >= run.moment() {
+            break;
+        }
+        let server = host_index(change.server);
+        detectors[server].observe(change);
+
+        // An election started by an action or a leadership transfer is not a suspicion. Nor is a
+        // timeout after a failed election, when the server follows no leader.
+        let summary = index.summaries().get(change.number as usize);
+        let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
+        if timed_out
+            && detectors[server].is_campaigning
+            && let Some(leader) = change.followed
+            && let Some(&Detector { leadership, .. }) = detectors.get(host_index(leader))
+        {
+            detectors[server].suspect(leader, leadership, change.time);
+        }
+    }
+    detectors
 }
 
 /// Returns columns for each server's current suspicion, false alarms and latest detection time.
 /// Returns no columns until some server has suspected a leader.
 pub(super) fn columns(run: &Run) -> Vec<StateColumn> {
-    let Suspicions { all, campaigning } = suspicions(run);
-    if all.is_empty() {
+    let detectors = run
+        .event_index()
+        .map_or(Vec::new(), |index| detectors(run, index));
+    if detectors.iter().all(|detector| detector.suspicions == 0) {
         return Vec::new();
     }
 
-    let ids = || run.world().hosts().iter().map(Host::id);
-    let suspicions_by = |id: ServerId| all.iter().filter(move |suspicion| suspicion.by == id);
-
-    let suspects = ids().zip(&campaigning).map(|(id, campaigning)| {
-        if !*campaigning {
-            return None;
-        }
-        let last = suspicions_by(id).next_back()?;
-        let leader = format!("S{}", last.leader);
-        Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
+    let suspects = detectors.iter().map(|detector| {
+        // A follower may already have heard from a new leader.
+        let (leader, since) = detector.suspect.filter(|_| detector.is_campaigning)?;
+        Some(t!("panel-suspect", leader, time = i18n::time(since.0)))
     });
-
-    let false_alarms = ids().map(|id| {
-        let count = suspicions_by(id).count();
-        let wrong = suspicions_by(id)
-            .filter(|suspicion| suspicion.detection_delay_us.is_none())
-            .count();
+    let false_alarms = detectors.iter().map(|detector| {
+        let (wrong, count) = (detector.false_alarms, detector.suspicions);
         (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
-
-    let detection_times = ids().map(|id| {
-        suspicions_by(id)
-            .filter_map(|suspicion| suspicion.detection_delay_us)
-            .next_back()
-            .map(i18n::duration)
-    });
+    let detection_times = detectors
+        .iter()
+        .map(|detector| detector.detection_time_us.map(i18n::duration));
 
     vec![
         StateColumn::plain(t!("panel-suspects"), suspects),
@@ -142,39 +117,48 @@ mod tests {
     use super::*;
     use crate::run_of;
 
-    fn value(columns: &[StateColumn], name: &str, position: usize) -> Option<String> {
-        let column = columns.iter().find(|column| column.name == name).unwrap();
-        column.cells[position].value.clone()
+    /// Returns the cells of a server's row at `time_ms`. S1 leads first.
+    fn row(lines: &str, server: usize, time_ms: u64) -> Vec<String> {
+        let text = format!("servers 5; seed 3; when leader write x=1 to leader; {lines}");
+        let columns = columns(&run_of(&text.replace("; ", "\n"), 1_000 * time_ms));
+        let cells = columns.iter().map(|column| &column.cells[server - 1]);
+        cells
+            .map(|cell| cell.value.clone().unwrap_or_default())
+            .collect()
     }
 
     #[test]
-    fn distinguishes_detected_failures_from_false_alarms() {
-        let quiet = run_of("servers 3\n", 2_000_000);
-        assert_eq!(
-            columns(&quiet),
-            [],
-            "there is no leader before the first election"
-        );
+    fn the_first_election_suspects_no_leader() {
+        assert_eq!(columns(&run_of("servers 3\n", 2_000_000)), []);
+    }
 
-        let crash = "servers 3\nat 1s crash leader\n";
-        let Suspicions { all, campaigning } = suspicions(&run_of(crash, 3_000_000));
-        assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
-        // The delay is an election timeout, less the time from the last heartbeat to the crash.
-        let delay = all[0].detection_delay_us.unwrap();
-        assert!((90_000..310_000).contains(&delay), "{all:?}");
+    #[test]
+    fn a_resumed_leader_is_not_mistaken_for_its_successor() {
+        let lines = "at 1s pause 1; at 2s resume 1; at 3s crash leader";
+        let cells = row(lines, 2, 3_190);
+        assert_eq!([&cells[0], &cells[2]], ["S5, since 3.182 s", "182 ms"]);
+    }
 
-        // An isolated follower keeps suspecting a healthy leader.
-        let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
-        let run = run_of(cut, 1_900_000);
-        let Suspicions { all, campaigning } = suspicions(&run);
-        assert!(
-            all.iter()
-                .all(|suspicion| suspicion.by == ServerId(2)
-                    && suspicion.detection_delay_us.is_none()),
-            "{all:?}"
-        );
-        assert_eq!(campaigning, [false, true, false]);
-        let text = value(&columns(&run), t!("panel-suspects"), 1).unwrap();
-        assert!(text.starts_with("S1, since 1."), "{text}");
+    #[test]
+    fn a_minority_suspects_its_own_leader() {
+        let cells = row("at 1s partition 1 2 | rest; at 2s crash 1", 2, 2_600);
+        assert_eq!(cells, ["S1, since 2.265 s", "0 of 1", "265 ms"]);
+    }
+
+    #[test]
+    fn only_the_first_timeout_detects_a_crash() {
+        for time_ms in [1_400, 2_900] {
+            assert_eq!(
+                row("at 1s crash 1 2 3", 5, time_ms)[1..],
+                ["0 of 1", "153 ms"]
+            );
+        }
+    }
+
+    #[test]
+    fn an_isolated_follower_raises_a_false_alarm() {
+        let cells = row("at 1s isolate 2", 2, 1_900);
+        assert!(cells[0].starts_with("S1, since 1."), "{cells:?}");
+        assert_eq!(cells[1..], ["1 of 1", ""]);
     }
 }

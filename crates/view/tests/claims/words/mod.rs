@@ -26,12 +26,12 @@ use raftworks_view::describe::{MAX_LABEL_CHARS, Narrator};
 use raftworks_view::recording::examples::EXAMPLES;
 use raftworks_view::scenarios;
 
-use super::{generate, runs, seeds};
+use super::{generate, panels, runs, seeds};
 
 /// Number of events to check in each run.
 const MAX_EVENTS: u64 = 1_200;
 /// Seeds that once exposed a false label or a wrong oracle.
-const REGRESSION_SEEDS: [u64; 5] = [544, 1_120, 1_246, 1_642, 2_224];
+const REGRESSION_SEEDS: [u64; 7] = [544, 766, 1_120, 1_246, 1_277, 1_642, 2_224];
 
 /// The latest event, and what the oracles know about the time before it.
 struct Facts<'a> {
@@ -120,10 +120,17 @@ fn first_falsehood(
     let mut run = Run::new(scenario, seed).with_event_index();
     let mut narrator = Narrator::new(run.world());
     let mut reasons = Reasons::new();
+    let mut observations = panels::Observations::default();
 
     while run.moment() < MAX_EVENTS {
         let before = &run.world().hosts().to_vec();
-        run.next_event_by(until)?;
+        if run.next_event_by(until).is_none() {
+            break;
+        }
+        if let Err(falsehood) = observations.check_event(&run, before) {
+            return Some(falsehood);
+        }
+
         let world = run.world();
         narrator.observe(world);
         let facts = Facts {
@@ -159,7 +166,7 @@ fn first_falsehood(
             }
         }
     }
-    None
+    panels::check_requests(&run).err()
 }
 
 /// Returns a random scenario. Some have a rule disabled throughout, and some hide details.
