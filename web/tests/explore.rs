@@ -447,3 +447,32 @@ mod slow {
         check_phone_layout(20).await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_draft_of_the_members_stays_with_its_run() {
+    const CHANGED: &str = "[data-action=reconfigure]:not([aria-disabled])";
+    let page = Page::open("#tab=explore").await;
+    page.click("Members").await;
+    page.click_on("[data-member='5'] button:last-child").await;
+    assert_eq!(page.count(CHANGED), 1);
+
+    page.api("open('servers 5\\nat 1ms campaign 1')").await;
+    page.skip(500).await;
+    assert_eq!(
+        (page.count("[data-part=members]"), page.count(CHANGED)),
+        (1, 0)
+    );
+}
+
+#[wasm_bindgen_test]
+async fn on_a_phone_the_title_leads_to_a_scenario_and_then_names_it() {
+    const TITLE: &str = "[data-menu=title] summary";
+    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+    page.click_on(TITLE).await;
+    page.click("All chapters and scenarios").await;
+
+    let is_in_sight = "document.querySelector('dialog [data-scenario=pre-vote]').getBoundingClientRect().bottom < innerHeight";
+    assert_eq!(page.eval(is_in_sight), true);
+    page.click("PreVote").await;
+    assert!(page.text(TITLE).starts_with("PreVote"));
+}

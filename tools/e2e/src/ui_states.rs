@@ -174,6 +174,11 @@ pub(crate) const VIEWS: &[PageView] = &[
         await press('[data-menu=title] summary');",
     ),
     view(
+        "modified",
+        "index.html#tab=explore&v=2&text=rule+one-vote+off",
+        "raftworks.pause()",
+    ),
+    view(
         "more",
         EXPLORE,
         "raftworks.pause(); await press('[data-menu=more] summary')",

@@ -27,20 +27,20 @@ pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
     });
 
     let mut commands = select_global_commands(&[
+        command_name!("command-contents"),
         command_name!("command-again"),
         command_name!("command-other-timing"),
         command_name!("command-edit"),
-        command_name!("command-contents"),
     ]);
     commands.retain(|entry| ui.offers(&entry.command));
 
     html! {
         <>
+            <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
             if ui.player.live().is_none() {
                 { group("sizes", t!("player-new-cluster"), sizes.collect()) }
                 { group("challenges", t!("challenge-list"), challenge_buttons.collect()) }
             }
-            <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
         </>
     }
 }

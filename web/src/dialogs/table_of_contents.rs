@@ -16,9 +16,19 @@ use crate::platform;
 /// Lists every built-in scenario as a button that opens it.
 #[component]
 pub(crate) fn Contents(ui: &UiContext) -> Html {
+    // Explore's own scenarios come before the course and the challenges.
+    let mut categories = SCENARIO_CATEGORIES;
+    if ui.is_sandbox() {
+        categories.sort_by_key(|category| match category {
+            ScenarioCategory::Course => 2,
+            ScenarioCategory::Challenges => 1,
+            _ => 0,
+        });
+    }
+
     html! {
         <div class="toc" data-part="contents">
-            { for SCENARIO_CATEGORIES.into_iter().map(|category| section(ui, category)) }
+            { for categories.into_iter().map(|category| section(ui, category)) }
         </div>
     }
 }

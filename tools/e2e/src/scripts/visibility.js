@@ -138,8 +138,9 @@ function checkServersBelow(control) {
 
 for (const control of root.querySelectorAll(CONTROLS)) {
   if (!isShown(control) || control.closest("svg")) continue;
-  // Like a dialog, the menus of the page and of Build are not about the picture.
-  if (!control.closest(".header, [data-menu=stages], .guard")) checkServersBelow(control);
+  // Like a dialog, the menus of the page, of the title and of Build are not about the picture.
+  const MENUS = ".header, [data-menu=title] > .commands, [data-menu=stages], .guard";
+  if (!control.closest(MENUS)) checkServersBelow(control);
   check(control, control, true);
 }
 

@@ -21,6 +21,16 @@ fn search_finds_adding_a_server_by_its_number() {
 }
 
 #[test]
+fn search_ignores_a_hyphen() {
+    let items = palette_items("servers 3");
+    for query in ["pre-vote", "pre vote", "prevote"] {
+        let found = matching_commands(&items, query);
+        let scenario = UiCommand::OpenScenario("pre-vote");
+        assert!(found.iter().any(|item| item.command == scenario), "{query}");
+    }
+}
+
+#[test]
 fn search_finds_the_editor_for_logs_from_a_textbook() {
     let run = run_of("servers 5\n", 0);
     let all = all_commands(&run, Selection::Nothing, Vec::new);
