@@ -275,3 +275,42 @@ async fn with_reduced_motion_the_crdt_lab_opens_where_the_systems_differ() {
         assert_ne!(values[..5], values[5..]);
     }
 }
+
+/// Replaces the text of a field by typing, and presses no other key.
+async fn retype(page: &Page, name: &str, text: &str) {
+    page.eval(&format!(
+        "(document.querySelector('[name={name}]').focus(), document.activeElement.select())"
+    ));
+    page.type_text(text).await;
+}
+
+#[wasm_bindgen_test]
+async fn the_answer_follows_a_valid_value_after_a_pause_in_typing() {
+    let page = open_sites("&sites=").await;
+    retype(&page, "voters", "1,2,3").await;
+    page.advance(300).await;
+    assert_eq!(page.count(".sites .server"), 5);
+    page.advance(300).await;
+    assert_eq!(page.count(".sites .server"), 3);
+
+    // An error waits for Enter.
+    page.type_text(",x").await;
+    page.advance(2_000).await;
+    assert_eq!(page.count("#lab-error"), 0);
+    assert_eq!(page.eval("document.activeElement.value"), "1,2,3,x");
+    page.press("Enter").await;
+    assert_eq!(page.count("#lab-error"), 1);
+}
+
+#[wasm_bindgen_test]
+async fn half_typed_voters_discard_no_failed_server() {
+    let page = open_sites("&sites=&down=5").await;
+    retype(&page, "voters", "1,2,3").await;
+    page.advance(2_000).await;
+    page.type_text(",5").await;
+    page.advance(2_000).await;
+    assert_eq!(
+        (page.count(".sites .server"), failed(&page)),
+        (4, vec!["S5".to_owned()])
+    );
+}

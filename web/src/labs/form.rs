@@ -1,6 +1,7 @@
 //! Renders a lab that consists of a [`Form`] and its answer: fault tolerance, failover or
 //! performance.
 
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use raftworks_labs::form::{Answer, Field, Form, InputError, Inputs, MAX_INPUT_CHARS};
@@ -13,10 +14,12 @@ use super::site_picture;
 use super::trial_scheduler::{Status, use_answer};
 use crate::components::caption::{prose, with_identifiers};
 use crate::components::{UiContext, text_button, use_size};
-use crate::platform;
+use crate::platform::{self, TaskTimer};
 
 /// The ID of the message about an invalid input.
 const ERROR_ID: &str = "lab-error";
+/// The pause in typing after which the answer follows a text box.
+const TYPING_PAUSE_MS: u32 = 500;
 
 /// Renders the lab.
 pub(super) fn render(ui: &UiContext, form: Form) -> Html {
@@ -54,7 +57,8 @@ fn FormLab(props: &FormLabProps) -> Html {
     });
     let controls = html! {
         <>
-            { for fields.map(|field| control(props, &inputs, field, error)) }
+            // Yew keeps a field, and with it the focus, only if all of its siblings have keys.
+            <>{ for fields.map(|field| control(props, &inputs, field, error)) }</>
             if !form.presets.is_empty() {
                 <div class="lab-presets">{ for presets }</div>
             }
@@ -120,6 +124,17 @@ fn control(
         })
     };
 
+    let on_pause = {
+        let form = Rc::clone(&props.form);
+        let inputs = inputs.clone();
+        let on_change = on_change.clone();
+        Callback::from(move |text: String| {
+            if inputs.with(&[(key, &text)]).can_apply_early(&form) {
+                on_change.emit(text);
+            }
+        })
+    };
+
     html! {
         <label {key}>
             <span>{ with_identifiers(field.label) }</span>
@@ -129,6 +144,7 @@ fn control(
                 {choices}
                 is_invalid={error.is_some_and(|error| error.key == key)}
                 {on_change}
+                {on_pause}
             />
         </label>
     }
@@ -142,6 +158,9 @@ pub(super) struct ControlProps {
     pub(super) choices: Vec<(AttrValue, AttrValue)>,
     pub(super) is_invalid: bool,
     pub(super) on_change: Callback<String>,
+    /// Called with the text of a text box when the user pauses in typing.
+    #[prop_or_default]
+    pub(super) on_pause: Callback<String>,
 }
 
 /// A text box, or a menu if there are choices.
@@ -150,9 +169,17 @@ pub(super) fn Control(props: &ControlProps) -> Html {
     // The value is set only when it changes. Yew would set a `value` attribute on every render, so
     // each update of the progress would erase what the user is typing.
     let node = use_node_ref();
-    use_effect_with((node.clone(), props.value.clone()), |(node, value)| {
-        if let Some(element) = node.get() {
-            let _ = js_sys::Reflect::set(&element, &"value".into(), &value.into());
+    let typing = use_memo((), |()| Typing::default());
+    typing.on_pause.replace(props.on_pause.clone());
+    use_effect_with((node.clone(), props.value.clone()), {
+        let typing = Rc::clone(&typing);
+        move |(node, value)| {
+            // The user may have typed on since this value was reported.
+            let is_echo = typing.reported.take().as_ref() == Some(value);
+            if !is_echo && let Some(element) = node.get() {
+                typing.timer.cancel();
+                let _ = js_sys::Reflect::set(&element, &"value".into(), &value.into());
+            }
         }
     });
 
@@ -166,9 +193,16 @@ pub(super) fn Control(props: &ControlProps) -> Html {
         return html! { <select ref={node} name={props.name} {onchange}>{ for options }</select> };
     }
 
-    let onchange = props
-        .on_change
-        .reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
+    let onchange = props.on_change.reform({
+        let typing = Rc::clone(&typing);
+        move |event: Event| {
+            typing.timer.cancel();
+            event.target_unchecked_into::<HtmlInputElement>().value()
+        }
+    });
+    let oninput = move |event: InputEvent| {
+        typing.report_after_pause(event.target_unchecked_into::<HtmlInputElement>().value());
+    };
     html! {
         <input
             ref={node}
@@ -181,7 +215,32 @@ pub(super) fn Control(props: &ControlProps) -> Html {
             aria-invalid={props.is_invalid.to_string()}
             aria-describedby={props.is_invalid.then_some(ERROR_ID)}
             {onchange}
+            {oninput}
         />
+    }
+}
+
+/// The state of a text box between two key presses.
+#[derive(Default)]
+struct Typing {
+    timer: TaskTimer,
+    /// The callback of the latest rendering, which knows the current values of the other fields.
+    on_pause: RefCell<Callback<String>>,
+    /// The text that was last passed to it.
+    reported: Cell<Option<String>>,
+}
+
+impl Typing {
+    fn report_after_pause(self: &Rc<Self>, text: String) {
+        let typing = Rc::downgrade(self);
+        self.timer.cancel();
+        self.timer.schedule(TYPING_PAUSE_MS, move || {
+            if let Some(typing) = typing.upgrade() {
+                typing.reported.set(Some(text.clone()));
+                let on_pause = typing.on_pause.borrow().clone();
+                on_pause.emit(text);
+            }
+        });
     }
 }
 

@@ -15,6 +15,7 @@ performance-unlimited = In this model, disks and links add latency but never sat
 performance-method = One client sends writes at random intervals, with up to 1,000 in flight. Its round trip to the leader counts too. Network and disk latencies vary by 20%, and nothing but the listed costs takes time. The client skips requests beyond its limit, which also caps the throughput in the table.
 performance-some-runs = Only { $measured } of { $total } runs produced a measurement.
 
+load-yours = your load: { $rate }
 load-level = At { $rate } requests/s, throughput is { $completed }/s and the median is { $median } ms.
 load-no-knee = The latency has no knee up to that load.
 load-none = The cluster does not keep up even at { $rate } requests/s.

@@ -61,6 +61,12 @@ impl Inputs {
         })
     }
 
+    /// Returns whether the inputs may be stored while the user is still typing: they are valid, and
+    /// storing them discards nothing.
+    pub fn can_apply_early(&self, form: &Form) -> bool {
+        (form.normalize)(self.clone()) == *self && (form.ask)(self).is_ok()
+    }
+
     /// Returns the text of a field as it was typed. The inputs hold all fields of their form, so a
     /// key can be missing only if the form has no such field, which then reads as empty.
     pub fn get(&self, key: &str) -> &str {

@@ -172,7 +172,7 @@ impl BenchmarkReport {
 
         let (quantity, _) = metric_labels(metric);
         let unit = AxisUnit::of(metric);
-        sweep_chart(parameter.name(), quantity, &points, unit, size)
+        sweep_chart(parameter.name(), quantity, &points, None, unit, size)
     }
 
     fn draw_distributions(&self, size: ChartSize) -> Chart {

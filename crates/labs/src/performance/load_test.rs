@@ -157,8 +157,8 @@ impl LoadReport {
         }
     }
 
-    /// Draws the latency against the load.
-    pub fn chart(&self, size: ChartSize) -> Chart {
+    /// Draws the latency against the load, and marks the user's `rate`, in requests per second.
+    pub fn chart(&self, rate: Option<u64>, size: ChartSize) -> Chart {
         let mut points = Vec::new();
         for level in &self.levels {
             let x = (level.rate as f64).ln();
@@ -175,6 +175,7 @@ impl LoadReport {
             x_title,
             t!("experiment-measures-latency"),
             &points,
+            rate.map(|rate| ((rate as f64).ln(), t!("load-yours", rate))),
             AxisUnit::Milliseconds,
             size,
         )

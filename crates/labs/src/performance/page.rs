@@ -267,7 +267,7 @@ impl Question for PerformanceQuestion {
     fn answer(&self, results: &[Vec<Trial>]) -> Answer {
         let (baseline_results, curve_results) = results.split_at(self.baseline.series().len());
         let charted = match &self.curve {
-            Curve::Load(test) => load_answer(test, curve_results),
+            Curve::Load(test) => load_answer(test, self.rate, curve_results),
             Curve::Sweep { label, values } => sweep_answer(label, values, curve_results),
         };
 
@@ -289,7 +289,7 @@ impl Question for PerformanceQuestion {
     }
 }
 
-fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
+fn load_answer(test: &LoadTest, rate: u64, results: &[Vec<Trial>]) -> Answer {
     let report = test.report(results);
     if report.failure.is_some() {
         return Answer::default();
@@ -303,7 +303,7 @@ fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
     Answer {
         details: vec![report.describe()],
         tables: vec![table(t!("field-load"), rows)],
-        chart: Some(Box::new(move |size| report.chart(size))),
+        chart: Some(Box::new(move |size| report.chart(Some(rate), size))),
         ..Answer::default()
     }
 }
@@ -335,6 +335,7 @@ fn sweep_answer(
                 label.to_owned(),
                 quantity,
                 &points,
+                None,
                 AxisUnit::Milliseconds,
                 size,
             )

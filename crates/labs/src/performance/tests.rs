@@ -159,6 +159,32 @@ fn the_knee_lies_where_the_state_machine_is_always_busy() {
 }
 
 #[test]
+fn the_chart_marks_the_users_load_where_the_axis_has_it() {
+    let test = LoadTest {
+        scenario: Scenario::parse("servers 3").unwrap().into(),
+        seeds: 0..1,
+    };
+    let report = test.report(&[10, 20, 50].map(completing));
+    let drawing = |rate| report.chart(Some(rate), SIZE).drawing;
+
+    let at_20 = drawing(20);
+    let (before_tick, _) = at_20.rsplit_once(">20</text>").unwrap();
+    let x = before_tick
+        .rsplit(" x=")
+        .next()
+        .unwrap()
+        .split(' ')
+        .next()
+        .unwrap();
+    assert!(
+        at_20.contains(&format!("class=\"guide\" x1={x}")),
+        "{at_20}"
+    );
+    assert!(at_20.contains("your load: 20"));
+    assert!(!drawing(60).contains("your load"));
+}
+
+#[test]
 fn a_sweep_charts_each_value() {
     let answer = form().answer("disk=10us&apply=0s&load=50&vary=round-trip&round-trips=2ms,10ms");
     assert_close(&column(&answer, 2), &[4.0, 20.0]);

@@ -113,7 +113,7 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
 
     let Measurement::Metric(metric) = arguments.metric else {
         let report = run_load_test(&load_test(file, arguments)?)?;
-        return print_and_draw(&report, |size| report.chart(size), arguments);
+        return print_and_draw(&report, |size| report.chart(None, size), arguments);
     };
 
     let benchmark = Benchmark {

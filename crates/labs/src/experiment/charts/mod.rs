@@ -184,6 +184,7 @@ mod tests {
             titles().x,
             &titles().y,
             &points,
+            None,
             AxisUnit::Count,
             SIZE,
         ));

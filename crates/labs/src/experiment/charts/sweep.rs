@@ -18,6 +18,8 @@ const MAX_LABEL_WIDTH: f64 = 140.0;
 const LEFT_MARGIN: f64 = 64.0;
 /// The space for the labels at the ends of the lines, in CSS pixels.
 const RIGHT_MARGIN: f64 = 36.0;
+/// The space between a mark and its label, in CSS pixels.
+const MARK_GAP: f64 = 6.0;
 
 /// The result for one value of the parameter.
 #[derive(Clone, PartialEq, Debug)]
@@ -52,10 +54,13 @@ impl SweepPoint {
 }
 
 /// Draws `quantity` for each point, with a second line for the 99th percentile.
+///
+/// `mark` is a position on the horizontal axis and its label. It is drawn if it lies among the points.
 pub fn sweep_chart(
     x_title: String,
     quantity: &str,
     points: &[SweepPoint],
+    mark: Option<(f64, String)>,
     unit: AxisUnit,
     size: ChartSize,
 ) -> Chart {
@@ -70,6 +75,9 @@ pub fn sweep_chart(
     plot.draw_infinite_values(&mut drawing);
     plot.draw_confidence_band(&mut drawing);
     plot.draw_lines(&mut drawing);
+    if let Some((position, label)) = mark {
+        plot.draw_mark(&mut drawing, position, &label);
+    }
     Chart::new(&titles.name(), drawing, size)
 }
 
@@ -119,13 +127,17 @@ impl<'a> SweepPlot<'a> {
 
     /// Returns the x coordinate of a point. Evenly spaced points are centered in equal columns.
     fn x(&self, index: usize) -> f64 {
+        self.x_at(self.points[index].x)
+    }
+
+    fn x_at(&self, position: f64) -> f64 {
         let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
             return self.left;
         };
 
         let range = last.x - first.x;
         let fraction = if range > 0.0 {
-            (self.points[index].x - first.x) / range
+            (position - first.x) / range
         } else {
             0.5
         };
@@ -188,6 +200,34 @@ impl<'a> SweepPlot<'a> {
                 drawing.text("name is-yours", at, LABEL_FONT, Anchor::Middle, label);
             }
         }
+    }
+
+    fn draw_mark(&self, drawing: &mut Drawing, position: f64, label: &str) {
+        let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
+            return;
+        };
+        if !(first.x..=last.x).contains(&position) {
+            return;
+        }
+
+        let x = self.x_at(position);
+        let [top, bottom] = [self.top, self.bottom].map(|y| Point { x, y });
+        drawing.line("guide", top, bottom);
+
+        // Latency rises with the load, so the room is to the left, unless the axis is in the way.
+        let fits_left = x - text_width(label, LABEL_FONT) - MARK_GAP > self.left;
+        let (anchor, dx) = if fits_left {
+            (Anchor::End, -MARK_GAP)
+        } else {
+            (Anchor::Start, MARK_GAP)
+        };
+        drawing.text(
+            "name is-yours",
+            top.offset(dx, LABEL_FONT),
+            LABEL_FONT,
+            anchor,
+            label,
+        );
     }
 
     fn draw_confidence_band(&self, drawing: &mut Drawing) {
