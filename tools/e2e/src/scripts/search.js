@@ -47,6 +47,13 @@ const FIRST = {
   "can I deploy across two data centers": "odd-number",
   "how long does a term last": "glossary.html#term",
   "what if apply fails": "glossary.html#apply",
+  "slow disk leader changes": "election-timeout",
+  "frequent leader changes": "election-timeout",
+  "why do slow disks change etcd's leader": "election-timeout",
+  "does PreVote prevent ties": "election-timeout",
+  "does pre-vote prevent split votes": "election-timeout",
+  "can an election still be stuck with PreVote and CheckQuorum?": "election-timeout",
+  "a follower that is disconnected from the leader becomes the leader": "partial-partition",
   "can the term overflow": "glossary.html#term",
 };
 // A query, and a part of the URL of any result.
