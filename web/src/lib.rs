@@ -97,9 +97,6 @@ fn open_playground(player: &Player) -> AppState {
 
     match url_sync::open(player, &fragment) {
         Ok((tab, lab_query)) => {
-            if tab == Tab::Explore {
-                player.restore_history();
-            }
             let mut state = initial_state(tab).with_change(&lab_query);
             state.is_presenting = share_link::is_presentation(&fragment);
             state

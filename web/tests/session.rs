@@ -99,3 +99,16 @@ async fn a_long_run_is_replayed_only_in_explore_and_in_slices() {
         .await;
     assert_eq!(page.digest(), digest);
 }
+
+#[wasm_bindgen_test]
+async fn undo_leads_back_to_a_run_with_its_branches() {
+    const BRANCHES: &str = "[data-part=branches]";
+    let page = own_run().await;
+    page.api("seekTime(100000)").await;
+    page.act("crash 3").await;
+    assert_eq!(page.count(BRANCHES), 1);
+
+    page.visit("#v=2&scenario=challenge-two-leaders").await;
+    page.press("u").await;
+    assert_eq!(page.count(BRANCHES), 1);
+}

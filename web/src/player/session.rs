@@ -37,6 +37,14 @@ impl Player {
         for fragment in saved_runs().lines() {
             self.in_explore(|explore| explore.open_unplayed(fragment));
         }
+
+        // These belong to the last run, which a link may replace before the user has seen it.
+        if let Some(branches) = platform::load_for_session(BRANCHES_KEY) {
+            self.in_explore(|explore| explore.restore_branches(&branches));
+        }
+        if let Some(redo_stack) = platform::load_for_session(REDO_KEY) {
+            self.in_explore(|explore| explore.restore_redo_stack(&redo_stack));
+        }
     }
 
     /// Replays the current run to where the user left it, if [`Player::load_session`] loaded it.
@@ -49,7 +57,6 @@ impl Player {
             .last()
             .is_some_and(share_link::requests_autoplay);
 
-        self.restore_history();
         self.replay_to(
             Position::after(link.moment),
             Box::new(move |player| {
@@ -59,18 +66,6 @@ impl Player {
                 }
             }),
         );
-    }
-
-    /// Restores the saved branches and redo stack, if they belong to the current run.
-    pub fn restore_history(&self) {
-        self.update(|playback| {
-            if let Some(branches) = platform::load_for_session(BRANCHES_KEY) {
-                playback.restore_branches(&branches);
-            }
-            if let Some(redo_stack) = platform::load_for_session(REDO_KEY) {
-                playback.restore_redo_stack(&redo_stack);
-            }
-        });
     }
 }
 
