@@ -3,6 +3,8 @@
 
 const say = (text) => {
   const status = document.getElementById("boot");
+  // An embed loads in silence, but its failure is spoken.
+  status?.setAttribute("role", "status");
   status?.replaceChildren(text);
   status?.classList.add("is-problem");
 };

@@ -12,7 +12,10 @@
 
   function show(figure, label, caption) {
     figure.querySelector("[data-command=figure]").textContent = label;
-    figure.querySelector("[aria-live]").textContent = caption;
+    // Chromium would read out the first caption of a region that is live while the page loads.
+    const region = figure.querySelector("[aria-live]");
+    region.setAttribute("aria-live", "polite");
+    region.textContent = caption;
   }
 
   /** Two servers without a leader, which receive the same writes in opposite orders. */

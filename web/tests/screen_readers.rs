@@ -87,16 +87,192 @@ async fn a_chapter_speaks_each_caption_once_however_fast_it_is_read() {
 }
 
 #[wasm_bindgen_test]
-async fn a_quiz_speaks_its_feedback_without_repeating_the_question() {
+async fn a_quiz_speaks_its_choices_and_then_the_right_one() {
     let quiz = "servers 3\n\
         at 1ms ask \"Will it lead?\" wrong \"Always\" right \"For now\" because \"It may **crash**.\"\n";
     let page = Page::scenario(quiz).await;
     page.click_on(NEXT).await;
     page.advance_until(|| !is_playing(&page)).await;
-    assert!(page.listen().await.ends_with("Will it lead?"));
+    let speech = page.listen().await;
+    assert!(
+        speech.ends_with("Will it lead? The choices are: Always. For now."),
+        "{speech}"
+    );
 
-    page.click_on("[data-choice='1']").await;
-    assert_eq!(page.listen().await, "Correct. It may crash.");
+    page.click_on("[data-choice='0']").await;
+    assert_eq!(
+        page.listen().await,
+        "Not quite. The answer is: For now. It may crash."
+    );
+}
+
+#[wasm_bindgen_test]
+async fn the_course_speaks_a_bet_and_an_invitation_after_their_captions() {
+    let page = Page::open("#tab=learn&v=2&scenario=leader-election&play=1").await;
+    let mut prompts = Vec::new();
+    while !prompts.contains(&"Place") || !prompts.contains(&"Your") {
+        page.listen().await;
+        let button = if page.count("[data-part=invited]") > 0 {
+            "[data-part=invited]"
+        } else {
+            NEXT
+        };
+        page.click_on(button).await;
+        page.advance_until(|| !is_playing(&page)).await;
+        if page.count(".your-turn") == 0 {
+            continue;
+        }
+
+        let is_bet = page.count("[data-part=bet]") > 0;
+        let buttons = page.texts(".your-turn button").join(" ");
+        let prompt = if is_bet {
+            prompts.push("Place");
+            format!("Place your bet. The choices are: {buttons}")
+        } else {
+            prompts.push("Your");
+            format!("Your turn. {buttons}")
+        };
+        let speech = page.listen().await;
+        assert!(letters(&speech).ends_with(&letters(&prompt)), "{speech}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_arrow_key_wakes_the_announcer_only_as_a_shortcut() {
+    let page = Page::open("").await;
+    page.press("ArrowDown").await;
+    page.advance(12_000).await;
+    assert_eq!(page.listen().await, "");
+
+    page.press("ArrowRight").await;
+    page.advance(12_000).await;
+    assert_ne!(page.listen().await, "");
+}
+
+#[wasm_bindgen_test]
+async fn a_failover_in_explore_names_a_candidate_and_the_winner() {
+    let page = Page::open("#tab=explore").await;
+    page.click("Crash the leader").await;
+    page.advance(20_000).await;
+    let speech = page.listen().await;
+    assert!(
+        speech.contains("candidate") && speech.contains("wins"),
+        "{speech}"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn a_script_is_not_spoken_with_the_users_request() {
+    for (script, button) in [("write y=1", "Write"), ("read x", "Read")] {
+        let text = format!("servers 3\nat 10ms campaign 1\nat 300ms every 20ms {script}\n");
+        let page = Page::scenario(&text).await;
+        page.skip(505).await;
+        page.click(button).await;
+        page.api("step(600)").await;
+
+        let speech = page.listen().await;
+        let outcomes = speech.matches("succeeds").count() + speech.matches("returns").count();
+        assert_eq!((outcomes, speech.contains("y = 1")), (1, false), "{speech}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_filter_speaks_its_count_once() {
+    let page = Page::open("#tab=explore").await;
+    page.click("Events").await;
+    page.fill("Filter by server", "S1").await;
+    page.advance(20_000).await;
+
+    let speech = page.listen().await;
+    assert_eq!(speech.matches("found").count(), 1, "{speech}");
+    assert_eq!(page.count(".open-panel :is([aria-live], [role=status])"), 0);
+}
+
+#[wasm_bindgen_test]
+async fn the_timeline_keeps_its_value_during_playback() {
+    let page = Page::open("#tab=explore").await;
+    let value = || {
+        page.eval("['now', 'text'].map((name) => document.querySelector('.bar').getAttribute(`aria-value${name}`))")
+    };
+    page.advance(500).await;
+    let playing = value();
+    page.advance(5_000).await;
+    assert_eq!(value(), playing);
+
+    page.click("Pause").await;
+    assert_ne!(value()[0], playing[0]);
+}
+
+#[wasm_bindgen_test]
+async fn a_server_says_whether_its_moves_are_open() {
+    const SERVER: &str = "[data-key=server-1]";
+    for fragment in [TWO_LEADERS, "#tab=explore"] {
+        let page = Page::open(fragment).await;
+        let assert_open = |is_open: bool| {
+            assert_eq!(
+                page.count(&format!("{SERVER}[aria-expanded={is_open}]")),
+                1,
+                "{fragment}"
+            );
+            assert_eq!(
+                page.count("[data-part=verbs], [data-panel=controls]") > 0,
+                is_open
+            );
+        };
+
+        assert_open(false);
+        page.enter_on(SERVER).await;
+        assert_open(true);
+        page.press("Escape").await;
+        assert_open(false);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn after_a_move_enter_opens_the_moves_again() {
+    const SERVER: &str = "[data-key=server-1]";
+    let page = Page::open(TWO_LEADERS).await;
+    page.enter_on(SERVER).await;
+    page.enter_on("[data-command=Isolate]").await;
+    assert_eq!(page.count("[aria-expanded=true], [data-part=verbs]"), 0);
+
+    page.enter_on(SERVER).await;
+    assert_eq!(page.count("[aria-expanded=true], [data-part=verbs]"), 2);
+}
+
+#[wasm_bindgen_test]
+async fn the_focus_stays_in_a_labs_menu() {
+    for (lab, menu) in [
+        ("failover", "Experiment"),
+        ("performance", "Chart latency against"),
+    ] {
+        let page = Page::open(&format!("#tab={lab}")).await;
+        page.advance_until(|| page.has_control(menu)).await;
+        let choice = page.eval("document.querySelector('.lab-inputs select').options[1].text");
+        page.fill(menu, choice.as_str().unwrap()).await;
+        assert!(page.has_focus_on(".lab-inputs select"), "{lab}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_focus_survives_a_choice_from_the_list_of_scenarios() {
+    for (fragment, scenario) in [
+        ("#v=2&scenario=leader-election&tab=learn", "pre-vote"),
+        (
+            "#v=2&scenario=leader-election&tab=learn",
+            "challenge-split-vote",
+        ),
+        (TWO_LEADERS, "pre-vote"),
+        (TWO_LEADERS, "log-replication"),
+    ] {
+        let page = Page::open(fragment).await;
+        page.enter_on("[data-menu=title] summary").await;
+        page.enter_on("[data-command='All chapters and scenarios']")
+            .await;
+        page.enter_on(&format!("dialog [data-scenario={scenario}]"))
+            .await;
+        assert!(page.has_focus_on(".player *"), "{fragment} to {scenario}");
+    }
 }
 
 #[wasm_bindgen_test]
@@ -202,13 +378,13 @@ async fn a_win_is_spoken_once() {
     page.advance_until(|| !is_playing(&page)).await;
     assert_spoken(&page.listen().await, &["S1 wins".into(), "Done".into()]);
 
-    // Without a narration, the status reports the leader.
+    // Without a narration, the status reports the leader too.
     load(&page, ELECTION).await;
     page.click("Play").await;
     page.wait_for_text("S1 is the leader").await;
     let speech = page.listen().await;
     assert_spoken(&speech, &[page.text(".headline")]);
-    assert!(!speech.contains("wins"), "{speech}");
+    assert!(speech.matches("wins").count() <= 1, "{speech}");
 }
 
 #[wasm_bindgen_test]

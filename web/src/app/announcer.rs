@@ -75,6 +75,17 @@ pub(crate) fn install(player: &Player, root: &Element, waits_for_user: bool) {
         });
     }
 
+    // The arrow keys move through the page, unless a shortcut has taken them.
+    if let Some(window) = platform::window() {
+        let announcer = Rc::clone(&announcer);
+        let on_key = move |event: &Event| {
+            if event.default_prevented() {
+                announcer.is_muted.set(false);
+            }
+        };
+        platform::Listener::new(&window, "keydown", on_key).forget();
+    }
+
     // Collecting in a task of its own skips the text that one rendering shows and the next replaces.
     let timer = TaskTimer::default();
     let collect = Callback::from(move |()| {

@@ -61,7 +61,7 @@ pub(crate) fn install(root: &Element) {
 
     // This must not wait for another task: by then, Orca has started to read the page's title.
     let page = root.clone();
-    let attributes = ["class", "disabled", "hidden"];
+    let attributes = ["class", "disabled", "hidden", "open"];
     platform::on_render(root, &attributes, Box::new(move || path.rescue(&page)));
 }
 
@@ -81,6 +81,11 @@ impl FocusPath {
             return;
         };
         if is_usable(focused) || platform::has_focus_elsewhere(focused) {
+            return;
+        }
+
+        // Nothing outside a modal dialog can take the focus, so wait until it has closed.
+        if let Ok(Some(_)) = page.query_selector("dialog[open]") {
             return;
         }
 

@@ -7,6 +7,7 @@ use raftworks_sim::{Action, ServerId};
 use raftworks_view::describe::invitation_label;
 use raftworks_view::explain::answer_feedback;
 use raftworks_view::t;
+use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::step_controls::focus_next_button;
@@ -80,12 +81,26 @@ pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
         OfferKind::Invitation(_) => t!("player-your-turn"),
         OfferKind::Bet => t!("player-place-your-bet"),
     };
+    let spoken = join_sentences(&[prompt, &spoken_buttons(kind, servers)]);
 
     html! {
-        <div class="your-turn">
+        <div class="your-turn" data-announce={spoken}>
             <p class="more prompt">{ prompt }</p>
             { buttons }
         </div>
+    }
+}
+
+/// Names the buttons of a prompt for a screen reader.
+fn spoken_buttons(kind: &OfferKind, servers: &[ServerId]) -> String {
+    let label = |&server: &ServerId| match kind {
+        OfferKind::Invitation(action) => invitation_label(action, Some(server)),
+        OfferKind::Bet => format!("S{server}"),
+    };
+    match (kind, servers) {
+        (OfferKind::Invitation(action), []) => invitation_label(action, None),
+        (_, [server]) => label(server),
+        _ => answer_feedback::spoken_choices(&servers.iter().map(label).collect::<Vec<_>>()),
     }
 }
 

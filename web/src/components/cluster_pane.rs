@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raftworks_view::app::commands::{UiCommand, client_buttons};
 use raftworks_view::app::figure::crash_or_restart;
 use raftworks_view::app::sandbox::setup_requests;
-use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_view::app::state::{Panel, Tab, UiChange};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -50,7 +50,26 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
 
     let context = ui.clone();
     let select = Callback::from(move |selection| on_select(&context, selection));
-    html! { <ClusterSvg player={ui.player.clone()} {options} {select} /> }
+    html! { <ClusterSvg player={ui.player.clone()} {options} {select} expanded={expanded(ui)} /> }
+}
+
+/// Returns the selection whose moves are on screen, or `None` if a server does not open any.
+fn expanded(ui: &UiContext) -> Option<Selection> {
+    let state = &ui.state;
+    if !state.allows_actions() || state.is_figure() || state.partition_side.is_some() {
+        return None;
+    }
+
+    let is_open = if ui.has_panel_area() {
+        state.panel.is_none_or(|panel| panel == Panel::Controls)
+    } else {
+        state.shows_context_menu()
+    };
+    Some(if is_open {
+        state.selection
+    } else {
+        Selection::Nothing
+    })
 }
 
 fn on_select(ui: &UiContext, selection: Selection) {

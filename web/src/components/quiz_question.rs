@@ -6,7 +6,6 @@ use std::sync::Arc;
 use raftworks_scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
 use raftworks_view::explain::narration::split_cue;
-use raftworks_view::markup::emphasis;
 use raftworks_view::t;
 use raftworks_view::timeline::join_sentences;
 use web_sys::HtmlElement;
@@ -56,8 +55,11 @@ pub(crate) fn use_question(player: &Player) -> Html {
     };
     let spoken = join_sentences(&[
         feedback.unwrap_or_default(),
-        &emphasis::plain(&question.explanation),
+        &answer_feedback::spoken_answer(question),
     ]);
+    let spoken_choices = answer
+        .is_none()
+        .then(|| answer_feedback::spoken_choices(&question.choices));
     let choices = question
         .choices
         .iter()
@@ -66,7 +68,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
     html! {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-labelledby={label_id(t!("editor-prediction"))}>
-                <div class="choices">
+                <div class="choices" data-announce={spoken_choices}>
                     { for choices }
                 </div>
                 <div class="verdict">

@@ -37,6 +37,8 @@ struct MountedPart {
     pose: Pose,
     /// Whether the part is a message that [`SvgPatcher::hide_messages`] has hidden.
     is_hidden: bool,
+    /// The value of a server's `aria-expanded`, from [`SvgPatcher::mark_expanded`].
+    expanded: &'static str,
 }
 
 impl SvgPatcher {
@@ -107,6 +109,24 @@ impl SvgPatcher {
         }
     }
 
+    /// Tells screen readers whose moves are `open`. `None` means that servers have no moves to open.
+    pub(super) fn mark_expanded(&mut self, open: Option<Selection>) {
+        for mounted in &mut self.mounted {
+            let Some(Control::Select(server @ Selection::Server(_))) = mounted.part.control else {
+                continue;
+            };
+            let expanded = match open {
+                None => "",
+                Some(open) if open == server => "true",
+                Some(_) => "false",
+            };
+            if expanded != mounted.expanded {
+                mounted.expanded = expanded;
+                mounted.write_attribute("aria-expanded", expanded);
+            }
+        }
+    }
+
     pub(super) fn control(&self, element: &Element) -> Option<Control> {
         self.mounted
             .iter()
@@ -152,6 +172,7 @@ impl MountedPart {
             element,
             pose: Pose::Fixed,
             is_hidden: false,
+            expanded: "",
         };
         mounted.write_attributes(None);
         Some(mounted)

@@ -53,9 +53,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             builder.borrow_mut().update(run, player.generation())
         },
     );
-    let now = use_player(player, |_, run, playhead| {
-        (playhead.time_us, describe::last_event_text(run.world()))
+    let paused_at = use_player(player, |_, run, playhead| {
+        (!playhead.playing).then(|| (playhead.time_us, describe::last_event_text(run.world())))
     });
+    let value_us = use_mut_ref(|| 0);
 
     let bar = use_node_ref();
     let drawing = use_node_ref();
@@ -90,8 +91,15 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let on_release = scrubber.handler(|scrubber, _| scrubber.on_release());
     let onkeydown = key_handler(player, view.end_us);
 
-    let (time_us, caption) = &*now;
-    let value_text = format!("{}. {caption}", i18n::time(*time_us));
+    // A screen reader speaks every change of a focused slider, so its value waits for a pause.
+    let value_text = match &*paused_at {
+        Some((time_us, caption)) => {
+            value_us.replace(*time_us);
+            format!("{}. {caption}", i18n::time(*time_us))
+        }
+        None => t!("player-playing").to_owned(),
+    };
+    let time_us = *value_us.borrow();
     html! {
         <div class="time">
             <div

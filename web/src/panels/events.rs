@@ -245,7 +245,7 @@ fn FilterBar(ui: &UiContext) -> Html {
             />
             { server_menu(player, filter.server, *servers) }
             { kind_menu(player, filter.category) }
-            <p role="status" data-part="filter-status">{ summary }</p>
+            <p data-part="filter-status">{ summary }</p>
         </div>
     }
 }

@@ -4,7 +4,7 @@
 //! that it lasts while another panel is open.
 
 use raftworks_view::panels::events::filter::EventFilter;
-use raftworks_view::panels::events::search::EventSearch;
+use raftworks_view::panels::events::search::{EventSearch, match_count_text};
 
 use super::{Change, Player};
 use crate::platform::TaskTimer;
@@ -19,6 +19,8 @@ pub(super) struct SearchState {
     scan: Option<EventSearch>,
     /// Player generation that the scan belongs to.
     generation: u64,
+    /// Whether the number of matches has been spoken. It grows with the run, but is spoken only once.
+    is_announced: bool,
     /// Whether the results are on screen. No slice is scheduled otherwise.
     visible: bool,
     scheduler: TaskTimer,
@@ -70,6 +72,7 @@ impl Player {
         } else {
             Some(EventSearch::new(filter))
         };
+        search.is_announced = false;
         search.slice_fn = Some(|player, ()| player.search_slice());
         drop(search);
 
@@ -107,6 +110,15 @@ impl Player {
                 scan.restart();
             }
             self.with(|run, _| scan.advance(run, SLICE_WORK));
+        }
+
+        let frontier = self.with(|run, _| run.frontier());
+        if let Some(scan) = &search.scan
+            && scan.checked_count() >= frontier
+            && !search.is_announced
+        {
+            self.announce(match_count_text(scan.matches().len(), 100));
+            search.is_announced = true;
         }
         drop(search);
 

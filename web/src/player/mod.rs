@@ -198,6 +198,16 @@ impl Player {
         std::mem::take(&mut self.0.tabs.borrow_mut().current_mut().announcements)
     }
 
+    /// Has `text` spoken after the next change.
+    fn announce(&self, text: String) {
+        self.0
+            .tabs
+            .borrow_mut()
+            .current_mut()
+            .announcements
+            .push(text);
+    }
+
     /// Returns the current notice, such as the reason why a link was rejected.
     pub fn notice(&self) -> Option<String> {
         self.read(|playback| Some(playback.notice.as_ref()?.text.clone()))

@@ -1,11 +1,12 @@
 //! Feedback text shown after the user answers a quiz question or predicts an outcome, such as which
 //! server will win an election.
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::{QuizQuestion, ScenarioWorld};
 use raftworks_sim::ServerId;
 
 use crate::markup::emphasis;
 use crate::t;
+use crate::timeline::join_sentences;
 
 /// Returns the feedback for a correct or incorrect answer.
 pub fn feedback(is_correct: bool) -> &'static str {
@@ -14,6 +15,24 @@ pub fn feedback(is_correct: bool) -> &'static str {
     } else {
         t!("editor-wrong")
     }
+}
+
+/// Lists the choices of a question, a bet or an invitation for a screen reader.
+pub fn spoken_choices(choices: &[String]) -> String {
+    let choices: Vec<&str> = choices.iter().map(String::as_str).collect();
+    t!(
+        "player-choices",
+        choices = emphasis::plain(&join_sentences(&choices))
+    )
+}
+
+/// Names the right choice for a screen reader, and explains it. The screen marks that choice instead.
+pub fn spoken_answer(question: &QuizQuestion) -> String {
+    let answer = t!(
+        "player-answer",
+        choice = question.choices[question.correct_index]
+    );
+    emphasis::plain(&join_sentences(&[&answer, &question.explanation]))
 }
 
 /// Returns the note shown next to a choice once the question is answered. It marks the user's

@@ -6,7 +6,8 @@
 use raftworks_scenario::significant::JournalLine;
 use raftworks_scenario::{JoinStage, RequestStage, Run, RunAction, SignificantEvent};
 use raftworks_sim::{
-    Action, ClientId, ClusterSettings, CommandResult, Invocation, ServerId, StepDownReason, Time,
+    Action, ClientId, ClusterSettings, CommandKind, CommandResult, Invocation, ServerId,
+    StepDownReason, Time,
 };
 
 use crate::describe::{self, MAX_QUOTED_CHARS, capitalize, is_reverse};
@@ -62,16 +63,73 @@ pub fn user_requests_since(run: &Run, moment: u64) -> impl Iterator<Item = Strin
         .filter_map(|index| Some(line(run, index, 0)?.text))
 }
 
-/// Returns whether a line is about a request, and the user has made one by then. A script sends its
+/// Returns whether a line is about a request that the user has made or acted on. A script sends its
 /// requests through the user's client, so the client does not tell them apart.
 fn is_about_user_request(run: &Run, index: usize) -> bool {
     let Some(line) = run.journal().lines().get(index) else {
         return false;
     };
-    let is_earlier_request =
-        |taken: &RunAction| taken.number <= line.number && taken.action.is_request();
-    matches!(line.event, SignificantEvent::Request { .. })
-        && run.actions().iter().any(is_earlier_request)
+    let SignificantEvent::Request {
+        client, request, ..
+    } = &line.event
+    else {
+        return false;
+    };
+    if run
+        .actions()
+        .iter()
+        .any(|taken| taken.number == line.number)
+    {
+        return true;
+    }
+
+    let history = run.world().history();
+    let Some(record) = history.get_by_sequence(*client, request.sequence()) else {
+        return false;
+    };
+    let wanted = key_and_value(request);
+
+    // A request may wait for earlier ones, and a script may send equal ones. So each press accounts
+    // for only one of the equal requests that follow it.
+    let is_press = |taken: &&RunAction| {
+        taken.number <= record.invoked.event && requested(&taken.action) == Some(wanted)
+    };
+    let sent_since = |event: u64| {
+        let earlier = (0..=record.number)
+            .rev()
+            .map_while(|number| history.get(number));
+        earlier
+            .take_while(move |other| other.invoked.event >= event)
+            .filter(|other| other.client == *client && key_and_value(&other.invocation) == wanted)
+    };
+    let presses = run.actions().iter().rev().filter(is_press);
+    presses
+        .zip(1..)
+        .any(|(press, count)| sent_since(press.number).nth(count).is_none())
+}
+
+/// Returns the key that `action` reads or writes, and the value if it writes.
+fn requested(action: &Action) -> Option<(&str, Option<&str>)> {
+    match action {
+        Action::Write { key, value, .. }
+        | Action::WriteOnce { key, value, .. }
+        | Action::CompareAndSet { key, value, .. } => Some((key, Some(value))),
+        Action::Read { key, .. } | Action::ReadOnce { key, .. } => Some((key, None)),
+        Action::Submit { key, value, .. } => Some((key, value.as_deref())),
+        _ => None,
+    }
+}
+
+fn key_and_value(request: &Invocation) -> (&str, Option<&str>) {
+    let Invocation::Command(command) = request else {
+        return (request.key(), None);
+    };
+    match command.kind() {
+        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
+            (request.key(), Some(value))
+        }
+        CommandKind::Get => (request.key(), None),
+    }
 }
 
 fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {

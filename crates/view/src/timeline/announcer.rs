@@ -11,7 +11,8 @@ const INTERVAL_MS: f64 = 4_000.0;
 /// Maximum number of labels in one announcement.
 const MAX_LABELS: usize = 2;
 
-/// The outcomes, most decisive first. The cluster's status reports these too.
+/// The outcomes, most decisive first. The cluster's status reports these too, except that it names
+/// no candidate and no vote.
 const OUTCOMES: [LabelKind; 7] = [
     LabelKind::Win,
     LabelKind::ClientResult,
@@ -44,6 +45,8 @@ pub struct Announcer {
     collected: Vec<(LabelKind, String)>,
     /// Time left until the next announcement may be made.
     quiet_ms: f64,
+    /// Whether a candidate has been named since the last win or fault.
+    has_named_candidate: bool,
 }
 
 impl Announcer {
@@ -66,7 +69,7 @@ impl Announcer {
             if shown.event < self.first_event || before.contains(&(shown.event, kind)) {
                 continue;
             }
-            if REASONS.contains(&kind) || (OUTCOMES.contains(&kind) && !has_status) {
+            if self.wants(kind, has_status) {
                 self.collected.retain(|(other, _)| *other != kind);
                 self.collected.push((kind, shown.label.sentence()));
             }
@@ -77,6 +80,22 @@ impl Announcer {
             return None;
         }
         self.flush()
+    }
+
+    /// Returns whether to announce a new label of this kind.
+    fn wants(&mut self, kind: LabelKind, has_status: bool) -> bool {
+        if matches!(kind, LabelKind::Win | LabelKind::Fault) {
+            self.has_named_candidate = false;
+        }
+
+        match kind {
+            LabelKind::Win => true,
+            // Without a majority, elections go on forever, and the status says why.
+            LabelKind::Election if has_status => {
+                !std::mem::replace(&mut self.has_named_candidate, true)
+            }
+            _ => REASONS.contains(&kind) || (OUTCOMES.contains(&kind) && !has_status),
+        }
     }
 
     /// Returns the announcement of the collected labels at once. Call it when playback stops.
@@ -141,15 +160,27 @@ mod tests {
         let text = "servers 2\nat 0s timeout 1\nat 100ms cut 1 -> 2\n\
             at 110ms write x=1\nat 220ms timeout 2\n";
         let heard = listen(text, Speed::Normal, true);
-        assert!(heard[0].contains("steps down"), "{heard:?}");
-        assert!(heard[1].contains("behind"), "{heard:?}");
+        assert!(heard[0].contains("candidate"), "{heard:?}");
+        assert!(heard[1].contains("steps down"), "{heard:?}");
+        assert!(heard[2].contains("behind"), "{heard:?}");
     }
 
     #[test]
-    fn the_status_is_not_repeated() {
-        let heard = listen(STALE_CANDIDATE, Speed::Normal, true).join(" ");
-        assert!(heard.contains("log is behind"), "{heard}");
-        assert!(!heard.contains("wins"), "{heard}");
+    fn beside_the_status_a_failover_names_a_candidate_and_the_winner() {
+        let text = "servers 5\nat 0s timeout 1\nat 220ms crash 1\n";
+        let heard = listen(text, Speed::Normal, true).join(" ");
+        assert!(
+            heard.contains("candidate") && heard.contains("wins"),
+            "{heard}"
+        );
+        assert!(!heard.contains("crash"), "the status says that: {heard}");
+    }
+
+    #[test]
+    fn elections_that_cannot_be_won_are_announced_once() {
+        let text = "servers 3\nat 0s timeout 1\nat 220ms crash 1 2\n";
+        let heard = listen(text, Speed::REAL_TIME, true);
+        assert_eq!(heard.len(), 1, "{heard:?}");
     }
 
     #[test]

@@ -9,7 +9,9 @@ use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header::{self, HeaderView};
 use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::explain::journal::spoken_newest_line;
-use raftworks_view::explain::narration::{Audience, CaptionSource, Narration, narration};
+use raftworks_view::explain::narration::{
+    Audience, CaptionSource, Narration, narration, stop_reason,
+};
 use raftworks_view::{i18n, t};
 pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers};
 use yew::prelude::*;
@@ -92,7 +94,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                     }
                     { question }
                 }
-                { notices(player, view.notice.as_deref(), view.abort_reason.as_deref()) }
+                { notices(player, view.notice.as_deref(), view.stop_reason.as_deref()) }
                 { props.children.clone() }
             </div>
             { props.footer.clone() }
@@ -113,7 +115,7 @@ struct CaptionView {
     header: HeaderView,
     scenario_key: Option<&'static str>,
     notice: Option<String>,
-    abort_reason: Option<String>,
+    stop_reason: Option<String>,
 }
 
 fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhead) -> CaptionView {
@@ -139,7 +141,7 @@ fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhe
         header: header::header(run),
         scenario_key: player.scenario_key(),
         notice: player.notice(),
-        abort_reason: run.world().abort_reason().map(ToString::to_string),
+        stop_reason: stop_reason(run),
     }
 }
 
@@ -238,11 +240,10 @@ fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTimi
     }
 }
 
-/// Renders the dismissible notice and the reason why the run was aborted, if there are any.
-pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>) -> Html {
+/// Renders the dismissible notice and the reason why the run has stopped, if there are any.
+pub fn notices(player: &Player, notice: Option<&str>, stop_reason: Option<&str>) -> Html {
     let player = player.clone();
     let dismiss = move |_: MouseEvent| player.dismiss_notice();
-    let stopped = abort_reason.map(|finding| t!("page-stopped", finding));
     html! {
         <div>
             if let Some(notice) = notice {
@@ -253,8 +254,8 @@ pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>
                     </button>
                 </p>
             }
-            if let Some(stopped) = stopped {
-                <p class="notice" data-part="finding" data-announce={stopped.clone()}>{ stopped }</p>
+            if let Some(reason) = stop_reason {
+                <p class="notice" data-part="finding" data-announce={reason.to_owned()}>{ reason }</p>
             }
         </div>
     }

@@ -68,9 +68,13 @@ impl Surface {
     }
 
     pub(super) fn on_key(&self, event: &KeyboardEvent, selected: Selection) -> Option<Selection> {
+        let is_closed = self.expanded.get() == Some(Selection::Nothing);
         let selection = match (self.target_control(event)?, event.key().as_str()) {
-            // Enter on the current selection bubbles up to the global shortcut.
-            (Control::Select(target), "Enter" | " ") if target != selected => Some(target),
+            // Enter on the current selection bubbles up to the global shortcut, unless a move has
+            // closed its menu.
+            (Control::Select(target), "Enter" | " ") if target != selected || is_closed => {
+                Some(target)
+            }
             (Control::Select(_), _) => return None,
             (Control::LogSlider { .. }, key) => {
                 self.scroll_logs(scroll_for_key(key)?);

@@ -36,6 +36,9 @@ pub struct ClusterSvgProps {
     pub options: Rc<DisplayOptions>,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
+    /// The selection whose moves are open, if selecting a server opens its moves.
+    #[prop_or_default]
+    pub expanded: Option<Selection>,
     /// Fixed sizes for a figure. The first that fits is scaled up to the box.
     /// If none does, the drawing is laid out for the box itself.
     #[prop_or_default]
@@ -55,9 +58,13 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         let surface = Rc::clone(&surface);
         move |_| surface.attach()
     });
-    use_effect_with((props.player.clone(), Rc::clone(&props.options)), {
+    let options = Rc::clone(&props.options);
+    use_effect_with((props.player.clone(), options, props.expanded), {
         let surface = Rc::clone(&surface);
-        move |(_, options)| surface.set_options(options)
+        move |(_, options, expanded)| {
+            surface.expanded.set(*expanded);
+            surface.set_options(options);
+        }
     });
 
     // Take the selection from the props: `surface` gets it in an effect, and a key can arrive
@@ -112,6 +119,7 @@ struct Surface {
     sizes: &'static [(f64, f64)],
     viewport: Cell<Viewport>,
     options: RefCell<Rc<DisplayOptions>>,
+    expanded: Cell<Option<Selection>>,
     painter: RefCell<Painter>,
     patcher: RefCell<SvgPatcher>,
     /// The player's generation at the last repaint, unless the options have changed since.
@@ -130,6 +138,7 @@ impl Surface {
             sizes,
             viewport: Cell::default(),
             options: RefCell::default(),
+            expanded: Cell::default(),
             painter: RefCell::default(),
             patcher: RefCell::default(),
             painted_generation: Cell::default(),
@@ -243,6 +252,7 @@ impl Surface {
         }
 
         patcher.hide_messages(viewport.is_playing, self.options.borrow().selection);
+        patcher.mark_expanded(self.expanded.get());
         patcher.apply_poses(painter.poses(run.world(), pacer));
     }
 }

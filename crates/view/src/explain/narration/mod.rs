@@ -251,6 +251,15 @@ fn user_has_acted(run: &Run) -> bool {
         .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
+/// Explains why `run` cannot continue from its playhead, if it cannot.
+pub fn stop_reason(run: &Run) -> Option<String> {
+    if let Some(finding) = run.world().abort_reason() {
+        return Some(t!("page-stopped", finding));
+    }
+    (run.moment() >= Run::MAX_EVENTS)
+        .then(|| t!("page-event-limit", millions = Run::MAX_EVENTS / 1_000_000))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -339,5 +348,19 @@ mod tests {
     fn reading_time_depends_on_word_count() {
         // One second to start with, and 250 ms for each word.
         assert!((reading_ms("Three small words") - 1_750.0).abs() < 1e-9);
+    }
+
+    mod slow {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_run_says_that_it_has_reached_the_event_limit() {
+            let mut run = run_of("servers 3\nheartbeat 1ms\n", 0);
+            run.seek(Run::MAX_EVENTS - 1);
+            assert_eq!(stop_reason(&run), None);
+            run.seek(Run::MAX_EVENTS);
+            assert!(stop_reason(&run).unwrap().contains("5 million events"));
+        }
     }
 }
