@@ -66,6 +66,20 @@ pub enum LivenessFailure {
         /// Last index that each healed server had applied.
         applied: Vec<(ServerId, Index)>,
     },
+    /// A follower keeps refusing requests that its leader keeps repeating. Only the check for
+    /// external implementations reports this.
+    Refusals {
+        /// Sender of the requests.
+        leader: ServerId,
+        /// Server that refuses them.
+        follower: ServerId,
+        /// Index that the leader has just tried again.
+        prev_log_index: Index,
+        /// Number of refusals since the leader last tried a new index.
+        count: u64,
+        /// Time since then, in microseconds.
+        within_us: u64,
+    },
     /// This leader is still in a joint configuration.
     LeavesJoint(ServerId),
     /// This established leader stepped down or lost a follower, although no fault explains it.
@@ -159,6 +173,18 @@ impl fmt::Display for LivenessFailure {
                 }
                 Ok(())
             }
+            LivenessFailure::Refusals {
+                leader,
+                follower,
+                prev_log_index,
+                count,
+                within_us,
+            } => write!(
+                f,
+                "S{follower} has refused {count} AppendEntries in a row within {}ms, and \
+                 S{leader} is trying prev_log_index {prev_log_index} again",
+                within_us.div_ceil(1000)
+            ),
             LivenessFailure::LeavesJoint(leader) => {
                 write!(f, "S{leader} is still in joint consensus")
             }

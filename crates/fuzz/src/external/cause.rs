@@ -57,7 +57,9 @@ impl Cause {
             } => Cause::REMOVED_VOTER,
             LivenessFailure::Leader { .. } => Cause::NO_LEADER,
             LivenessFailure::Responses { .. } => Cause::liveness("no-response"),
-            LivenessFailure::Convergence { .. } => Cause::liveness("no-convergence"),
+            LivenessFailure::Convergence { .. } | LivenessFailure::Refusals { .. } => {
+                Cause::liveness("no-convergence")
+            }
             LivenessFailure::LeavesJoint(_) => Cause::liveness("stays-joint"),
             LivenessFailure::Disrupted(_) => Cause::liveness("disrupted"),
             LivenessFailure::Operation(operation) => Cause::liveness(match operation {

@@ -6,7 +6,7 @@ use raftworks_sim::{Host, World};
 
 use super::time_limit::election_rounds;
 use super::{ExternalLiveness, Written, reports_status};
-use crate::liveness::{Excuse, LivenessFailure, LivenessRequirement, Operation, RequirementResult};
+use crate::liveness::{Excuse, LivenessFailure, LivenessRequirement, Operation};
 
 impl ExternalLiveness {
     /// Decides whether a cluster that has not recovered in time has failed.
@@ -40,11 +40,7 @@ impl ExternalLiveness {
         }
 
         let (requirement, failure) = self.missed_requirement(world);
-        self.decide(vec![RequirementResult {
-            requirement,
-            met_at: None,
-            failure: Some(failure),
-        }]);
+        self.fail(requirement, failure);
     }
 
     /// Returns the earliest stage of recovery that has failed, because the later ones depend on it.

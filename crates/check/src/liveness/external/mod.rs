@@ -3,6 +3,7 @@
 //! Another library may lack PreVote, CheckQuorum or a no-op entry, and may ignore a request without
 //! a reply. The check therefore asks only for what any Raft can do. By one generous deadline, there
 //! must be a leader, the pending writes must have completed, and the members must have caught up.
+//! Only an endless loop of [refused requests](refusals) fails before that deadline.
 //!
 //! The user's linearizable read must complete too, but only under a leader that has committed a
 //! command of its own. Without a no-op entry, a leader cannot serve reads any earlier (§8).
@@ -26,6 +27,7 @@
 
 mod deadline;
 mod healthy;
+mod refusals;
 mod time_limit;
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
@@ -33,8 +35,11 @@ use raftworks_sim::host::ExternalNode;
 use raftworks_sim::{Client, ClientId, Host, Invocation, PendingOperation, ReadMode, World};
 
 use self::healthy::healthy_group;
+use self::refusals::Refusals;
 use self::time_limit::limit_us;
-use super::{Excuse, LivenessRequirement, LivenessVerdict, Operation, RequirementResult};
+use super::{
+    Excuse, LivenessFailure, LivenessRequirement, LivenessVerdict, Operation, RequirementResult,
+};
 
 /// The number of maximum election timeouts without an action after which a leader must answer every
 /// request. Until then, it may still be busy with a transfer or a membership change.
@@ -72,6 +77,7 @@ pub(super) struct ExternalLiveness {
     quiet_since: Time,
     duty: Option<Duty>,
     tenure: Option<Tenure>,
+    refusals: Refusals,
     verdict: Option<LivenessVerdict>,
 }
 
@@ -144,6 +150,7 @@ impl ExternalLiveness {
             quiet_since: world.now(),
             duty: None,
             tenure: None,
+            refusals: Refusals::default(),
             verdict: None,
         };
 
@@ -163,6 +170,7 @@ impl ExternalLiveness {
         if let Some(check) = ExternalLiveness::with_target(world, user_target(world).or(proved)) {
             *self = ExternalLiveness {
                 tenure: self.tenure,
+                refusals: std::mem::take(&mut self.refusals),
                 quiet_since: self.quiet_since,
                 duty: self.duty.map(|duty| Duty {
                     until: None,
@@ -229,7 +237,9 @@ impl ExternalLiveness {
             }
         }
 
-        if now > self.since.after_us(self.limit_us) {
+        if let Some(failure) = self.refusals.observe(world, &self.healthy) {
+            self.fail(LivenessRequirement::Convergence, failure);
+        } else if now > self.since.after_us(self.limit_us) {
             self.on_deadline(world);
         }
     }
@@ -400,6 +410,14 @@ impl ExternalLiveness {
             excuse: Some(excuse),
             ..self.verdict_with(Vec::new())
         });
+    }
+
+    fn fail(&mut self, requirement: LivenessRequirement, failure: LivenessFailure) {
+        self.decide(vec![RequirementResult {
+            requirement,
+            met_at: None,
+            failure: Some(failure),
+        }]);
     }
 
     fn decide_unobservable(&mut self) {

@@ -59,6 +59,7 @@ fn is_stuck(verdict: &LivenessVerdict, server: ServerId) -> bool {
         Some(LivenessFailure::Convergence { last, applied }) => applied
             .iter()
             .any(|(id, index)| *id == server && index < last),
+        Some(LivenessFailure::Refusals { follower, .. }) => *follower == server,
         _ => verdict.quorum.contains(&server),
     }
 }
