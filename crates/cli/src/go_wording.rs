@@ -10,6 +10,8 @@ const OWN_VOTE_RULE: &str = "Becoming leader counts as a vote for itself, so a s
     a candidate in the term of its votes at that time (§5.2).";
 const PERSIST_RULE: &str = "A server calls `persist` after changing `currentTerm`, `votedFor` or \
     `log`, before it sends a request or a reply. `Make` restores them with `readPersist` (Figure 2).";
+const PERSIST_SNAPSHOT_RULE: &str = "A follower that installs a snapshot passes it to the Persister, \
+    together with its Raft state, before it replies (Figure 13).";
 const OWN_COPY_RULE: &str = "A leader calls `persist` for an entry before it counts itself toward \
     that entry's majority (dissertation §10.2.1).";
 
@@ -63,6 +65,9 @@ impl Wording for LabWording {
         let mut rules = raftworks_stages::explain::related_rules(property);
         if let Property::VoteDurable | Property::TermMonotonicity = property {
             rules.push(PERSIST_RULE);
+        }
+        if property == Property::AckTruthful {
+            rules.extend([PERSIST_RULE, PERSIST_SNAPSHOT_RULE]);
         }
         if let Property::LogMatching | Property::NoCommittedTruncation = property {
             rules.push(SNAPSHOT_RULE);

@@ -7,6 +7,7 @@ import (
 	"raftworks/sim"
 	"reflect"
 	"runtime"
+	"slices"
 )
 
 const (
@@ -21,6 +22,11 @@ var orderAdvice = []string{
 	"Related rule: Each command on applyCh has the index after that of the previous command or",
 	"snapshot. Goroutines that unlock before they send can overtake each other, so let one send all.",
 	"A send that gives up, in a select with a timeout or a default, loses its command.",
+}
+
+var restartAdvice = []string{
+	"Why it matters: The service restarts from the Persister's snapshot, and needs every later command in order.",
+	trimRule,
 }
 
 // applyMessage is a command or a snapshot that the service has accepted from applyCh.
@@ -50,14 +56,33 @@ func (s *server) failOrder(command applyMessage) {
 		s.checkNotErased("skipped commands after a restart")
 	}
 
-	lines := []string{s.explainOrder(command.index), "The last messages on applyCh, oldest first:"}
+	explanation, advice := s.explainOrder(command.index), orderAdvice
+	next := s.nextMessages()
+	if s.mayLackSnapshot(command, next) {
+		explanation = "This is the first command after a restart, and the Persister has no snapshot that reaches up to it."
+		advice = restartAdvice
+	}
+
+	lines := []string{explanation, "The last messages on applyCh, oldest first:"}
 	s.remember(command)
-	for _, m := range append(s.history, s.nextMessages()...) {
+	for _, m := range append(s.history, next...) {
 		lines = append(lines, "  "+m.String())
 	}
 
 	text := fmt.Sprintf("the reader of applyCh got index %d after index %d", command.index, s.applied)
-	s.node.FailOrder(text, command.sender, append(lines, orderAdvice...))
+	s.node.FailOrder(text, command.sender, append(lines, advice...))
+}
+
+// mayLackSnapshot returns whether command skips ahead after a restart, and none of the next messages fills
+// the gap. If the log can be read, checkRestoredLog has already ruled out a missing snapshot.
+func (s *server) mayLackSnapshot(command applyMessage, next []applyMessage) bool {
+	isCommand := func(m applyMessage) bool { return !m.isSnapshot }
+	isOvertaken := func(m applyMessage) bool { return m.index < command.index }
+	stored := s.learnSnapshot(s.persisted().Snapshot).index
+
+	isFirst := s.hasRestarted && s.applied == stored && !slices.ContainsFunc(s.history, isCommand)
+	skipsAhead := command.index > int64(stored) && !slices.ContainsFunc(next, isOvertaken)
+	return s.lab.layout.log == nil && isFirst && skipsAhead
 }
 
 // nextMessages receives the messages that are about to arrive, which may include the overtaken one.

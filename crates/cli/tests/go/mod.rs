@@ -743,7 +743,12 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[ignore = "needs Go"]
     fn acknowledging_a_snapshot_without_persisting_it_fails() {
         let lab = Lab::with_flaw("none").with(STORES_SNAPSHOT, "index, image.Data, index");
-        assert_says(&lab.expect(1, TEN_SEEDS), &["Ack Durable"]);
+        let report = lab.expect(1, TEN_SEEDS);
+        assert_says(
+            &report,
+            &["Ack Durable", "calls `persist`", "to the Persister"],
+        );
+        assert!(!report.contains("overwrite"), "{report}");
 
         // This one persists its trimmed log, together with the old snapshot.
         let store_state = "index, image.Data, index
@@ -801,6 +806,12 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         }
     }
 
+    /// The leader sends another request as soon as one is refused.
+    const RETRIES_AT_ONCE: (&str, &str) = (
+        "smaller(result.Next, r.nextIndex[peer]))",
+        "smaller(result.Next, r.nextIndex[peer])); go r.replicateTo(peer, term)",
+    );
+
     #[test]
     #[ignore = "needs Go"]
     fn refusing_every_request_below_the_snapshot_fails() {
@@ -808,6 +819,62 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let refusal = "if previous < r.base { result.Next = previous + 1; return }";
         let lab = Lab::with_flaw("none").with(check, &format!("{refusal}\n{check}"));
         assert_says(&lab.expect(1, TEN_SEEDS), &["FAILED: Liveness"]);
+
+        // With retries, the run would reach the limit on events before its deadline.
+        let lab = lab.with_edits(&[RETRIES_AT_ONCE]);
+        let report = lab.expect(1, TEN_SEEDS);
+        let phrases = [
+            "FAILED: Liveness",
+            "AppendEntries in a row",
+            "Last request to",
+        ];
+        assert_says(&report, &phrases);
+        assert_says(&lab.expect(1, after(&report, "Reproduce:")), &phrases);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn backing_up_by_one_entry_and_retrying_at_once_passes() {
+        let by_one = ("result.Next = r.commitIndex + 1", "result.Next = previous");
+        let lab = Lab::with_flaw("none").with_edits(&[by_one, RETRIES_AT_ONCE]);
+        let report = lab.expect(0, "raftworks go fuzz . --seeds 0..30");
+        assert!(!report.contains("inconclusive"), "{report}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_restart_with_an_outdated_snapshot_is_blamed_on_the_persister() {
+        // As with `CondInstallSnapshot`, the follower installs the snapshot after its reply. It then
+        // persists its trimmed log, together with the old snapshot.
+        let lab = Lab::with_flaw("none").with_edits(&[
+            (
+                "\t\tvar kept []Entry\n",
+                "go func() { time.Sleep(time.Millisecond); r.exclusively(func() {
+                if index <= r.commitIndex { return }
+                var kept []Entry\n",
+            ),
+            (
+                STORES_SNAPSHOT,
+                "index, image.Data, index; r.store(); r.wakeApplier() }) }()",
+            ),
+            (
+                "r.host.Store(buffer.Bytes(), r.snapshot)",
+                "_, old := r.host.Load(); r.host.Store(buffer.Bytes(), old)",
+            ),
+            (
+                "} else {\n\t\t\tr.store()\n\t\t}\n\t})\n}\n\nfunc (r *Replica) runApplier",
+                "} else { r.store(); state, _ := r.host.Load(); r.host.Store(state, r.snapshot) }
+                }) }\n\nfunc (r *Replica) runApplier",
+            ),
+        ]);
+
+        for options in ["", "--public-api"] {
+            let report = lab.expect(1, &format!("{TEN_SEEDS} {options}"));
+            assert_says(&report, &["passes the new snapshot to the Persister"]);
+            for wrong in ["overtake", "fields disagree"] {
+                assert!(!report.contains(wrong), "{report}");
+            }
+        }
     }
 
     #[test]

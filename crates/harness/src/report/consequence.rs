@@ -37,7 +37,10 @@ pub(super) fn consequence(property: Property) -> Option<&'static str> {
             "AppendEntries compares only one index and term. It can then accept a log that differs \
              from the leader's, and the servers apply different commands."
         }
-        Property::CommitJustified | Property::AckTruthful | Property::MatchTruthful => {
+        Property::AckTruthful => {
+            "The leader then counts on a copy that the server lacks, or would lose in a crash."
+        }
+        Property::CommitJustified | Property::MatchTruthful => {
             "An entry can then be applied although a later leader may still overwrite it."
         }
         Property::LeaderCompleteness => {
