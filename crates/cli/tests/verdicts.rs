@@ -111,6 +111,31 @@ fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
 }
 
 #[test]
+fn the_first_inconclusive_seed_gets_a_command_that_repeats_only_it() {
+    let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 999ms settle\n");
+    let results = temp_path("results.jsonl");
+    let inline = format!("--json-lines={results}");
+
+    for options in [
+        ["--seeds", "3..6", "--json-lines", &results],
+        ["--seeds=3..9", "--resume", &inline, "--"],
+    ] {
+        let search = [&["fuzz", "--property=liveness", &scenario], &options[..]].concat();
+        let text = stdout(&raftworks(&search));
+        let line = text.lines().find(|line| line.starts_with("Reproduce: "));
+        let line = line.unwrap_or_else(|| panic!("{text}"));
+        assert!(
+            line.starts_with("Reproduce: raftworks fuzz --property=liveness "),
+            "{line}"
+        );
+        assert!(
+            line.ends_with(" --seeds 3..4") && !line.contains("jsonl"),
+            "{line}"
+        );
+    }
+}
+
+#[test]
 fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked() {
     let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 2s settle\n");
     let results = temp_path("results.jsonl");

@@ -38,6 +38,7 @@ fn a_search_whose_runs_hit_the_event_limit_is_inconclusive() {
         &report,
         "1 inconclusive run, first with seed 0: the run reached the limit on the number of events",
     );
+    assert_contains(&report, "Reproduce: run this test with RAFTWORKS_SEEDS=0");
     assert_contains(&report, "INCONCLUSIVE: 1 seed, no failures; 1 inconclusive");
 }
 

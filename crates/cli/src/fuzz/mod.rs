@@ -290,9 +290,22 @@ impl Fuzzer<'_> {
 
     fn totals_text(&self, seeds: SeedRange, throughput: &Throughput) -> String {
         let coverage = self.arguments.coverage;
+        let reproduce = self.reproduce_inconclusive();
         match &self.program {
-            Some(program) => self.totals.program_text(program.name(), seeds, coverage),
-            None => self.totals.to_text(seeds, coverage) + &throughput.to_text(),
+            Some(program) => self.totals.program_text(program.name(), seeds, coverage) + &reproduce,
+            None => self.totals.to_text(seeds, coverage) + &reproduce + &throughput.to_text(),
+        }
+    }
+
+    /// Returns the line with the command that repeats the first inconclusive seed. It is empty after
+    /// a failure, which matters more.
+    fn reproduce_inconclusive(&self) -> String {
+        let tally = &self.totals.tally;
+        match &tally.first_inconclusive {
+            Some(run) if tally.failing == 0 => {
+                format!("Reproduce: {}\n", seeds::command_for_seed(run.seed))
+            }
+            _ => String::new(),
         }
     }
 

@@ -5,6 +5,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::program::shell_quote;
+
 /// A half-open range of seeds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub(crate) struct SeedRange {
@@ -26,6 +28,34 @@ pub(crate) fn parse_seeds(text: &str) -> Result<SeedRange, String> {
         return Ok(SeedRange { from, to });
     }
     Err("expected a non-empty range such as 0..1000".to_owned())
+}
+
+/// Returns the command line of this process, changed to run only `seed` and to leave the file of
+/// results alone.
+pub(super) fn command_for_seed(seed: u64) -> String {
+    let seeds = format!("--seeds {seed}..{}", seed + 1);
+    let mut arguments = std::env::args_os()
+        .skip(1)
+        .map(|argument| argument.display().to_string());
+
+    let mut words = vec!["raftworks".to_owned()];
+    while let Some(argument) = arguments.next() {
+        match argument.split('=').next() {
+            Some("--") => break,
+            Some("--seeds" | "--json-lines") if !argument.contains('=') => _ = arguments.next(),
+            Some("--seeds" | "--json-lines" | "--resume") => {}
+            _ => words.push(shell_quote(argument)),
+        }
+    }
+    words.push(seeds);
+
+    // The rest is the program under test, whose options are its own.
+    let program: Vec<String> = arguments.map(shell_quote).collect();
+    if !program.is_empty() {
+        words.push("--".to_owned());
+        words.extend(program);
+    }
+    words.join(" ")
 }
 
 impl SeedRange {

@@ -115,7 +115,13 @@ impl Report {
             return Ok(());
         };
         let runs = counted(self.tally.inconclusive, "inconclusive run");
-        f.write_str(&wrap(&format!("{runs}, first with seed {seed}: {reason}")))
+        f.write_str(&wrap(&format!("{runs}, first with seed {seed}: {reason}")))?;
+
+        // A failure has a command of its own, which matters more.
+        if self.is_search() && self.tally.failing == 0 {
+            writeln!(f, "Reproduce: run this test with RAFTWORKS_SEEDS={seed}")?;
+        }
+        Ok(())
     }
 
     fn write_warnings(&self, f: &mut Formatter<'_>) -> fmt::Result {
