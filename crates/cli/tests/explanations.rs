@@ -189,6 +189,29 @@ fn an_outage_counts_the_voters_again_when_a_configuration_arrives() {
 }
 
 #[test]
+fn an_outage_gets_another_line_when_an_obstacle_is_gone() {
+    let outage = "servers 3; until 4s; at 10ms campaign 1; at 1s crash 2 3";
+    for (text, line) in [
+        (
+            format!("option check-quorum on; {outage}"),
+            "1.331 s  S2 and S3 are down. One of three voters is running.",
+        ),
+        (
+            format!("{outage}; at 1010ms remove 3"),
+            "1.010 s  S2 and S3 are down. S1 leads without a quorum. One of two voters",
+        ),
+    ] {
+        assert_says(&explain(&text), &[line]);
+    }
+}
+
+#[test]
+fn an_obstacle_that_goes_just_before_its_outage_gets_no_line() {
+    let output = explain("servers 3; until 2s; at 10ms campaign 1; at 1s transfer 2");
+    assert_says(&output, &["\n  1.000 s to 1.0", "ms): Writes are blocked"]);
+}
+
+#[test]
 fn without_the_no_op_an_inherited_entry_waits_for_a_write() {
     let exam = "servers 3; until 1s; log 1: 1; log 2: 1; log 3: 1; at 0s clock all rate 0%; \
                 at 0s campaign 2; expect never commit 1 from 0s to 1s";

@@ -25,6 +25,8 @@ pub struct RunHistory {
     pub snapshots: Vec<InstalledSnapshot>,
     /// The conditions after each change, in order.
     conditions: Vec<Conditions>,
+    /// The cluster's shortest election timeout.
+    election_timeout_us: u64,
     /// The position in `tenures` of each current leader.
     leaders: BTreeMap<ServerId, usize>,
     /// The term of each current candidate or leader.
@@ -113,8 +115,11 @@ impl RunHistory {
         self.observe_snapshots(world);
     }
 
-    /// Returns the conditions at the start of `outage`, and after each change of the faults or the
-    /// number of voters in it.
+    /// Returns the conditions at the start of `outage`, after each change of the faults, and whenever
+    /// a listed obstacle is gone.
+    ///
+    /// An obstacle normally goes just before the outage ends, as when a transfer leads to an
+    /// election. That is left out if it happens within the last election timeout.
     pub fn conditions_during(&self, outage: Outage) -> Vec<Conditions> {
         let begun = self
             .conditions
@@ -125,9 +130,13 @@ impl RunHistory {
             if outage.end.is_some_and(|end| end <= conditions.time) {
                 break;
             }
+
+            let a_timeout_later = conditions.time.after_us(self.election_timeout_us);
+            let goes_on = outage.end.is_none_or(|end| end > a_timeout_later);
             // A configuration that was in flight can change the number of voters without any fault.
             let is_outdated = |claim: &Claim| {
-                matches!(claim, Claim::Running { .. }) && !conditions.obstacles.contains(claim)
+                let matters = goes_on || matches!(claim, Claim::Running { .. });
+                matters && !conditions.obstacles.contains(claim)
             };
             let has_changed = during.last().is_none_or(|last| {
                 last.faults != conditions.faults || last.obstacles.iter().any(is_outdated)
@@ -143,6 +152,8 @@ impl RunHistory {
     }
 
     fn observe_conditions(&mut self, world: &ScenarioWorld) {
+        self.election_timeout_us = world.settings().election_timeout.min_us;
+
         let new = Conditions::new(world);
         // Simultaneous actions are one change.
         self.conditions.pop_if(|last| last.time == new.time);

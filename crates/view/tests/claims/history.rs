@@ -62,7 +62,7 @@ impl Recorder {
         self.check_elections(tally);
     }
 
-    /// Checks each statement at its time, and that the faults last until the next statement.
+    /// Checks each statement at its time, and that it lasts until the next statement.
     fn check_conditions(&self, run: &Run, outage: Outage, tally: &mut Tally) {
         let statements = self.history.conditions_during(outage);
         tally.check(
@@ -84,7 +84,22 @@ impl Recorder {
                 .get(position + 1)
                 .map(|next| next.time)
                 .or(outage.end);
-            replay.seek(next.map_or(run.moment(), |next| index.moment_at(Time(next.0 - 1))));
+            let last_moment = next.map_or(run.moment(), |next| index.moment_at(Time(next.0 - 1)));
+
+            // An obstacle may go unreported within the outage's last election timeout.
+            let timeout_us = run.world().settings().election_timeout.min_us;
+            let lasts_until = outage.end.map_or(last_moment, |end| {
+                last_moment.min(index.moment_at(Time(end.0.saturating_sub(timeout_us + 1))))
+            });
+            if lasts_until > replay.moment() {
+                replay.seek(lasts_until);
+                for claim in &conditions.obstacles {
+                    let is_true = status::holds(replay.world(), claim);
+                    tally.check(&format_args!("During {outage:?}: still {claim:?}"), is_true);
+                }
+            }
+
+            replay.seek(last_moment);
             let world = replay.world();
             let is_unchanged = conditions.faults.len() == active_faults(world).len()
                 && conditions
