@@ -73,7 +73,8 @@ fn perform(world: &ScenarioWorld, actions: &[Action]) -> Option<ScenarioWorld> {
 
 /// Returns whether the configuration in use has no quorum of this kind.
 fn has_no_quorum(before: &ScenarioWorld, after: &ScenarioWorld, kind: QuorumKind) -> bool {
-    let leaders = after.hosts().iter().filter(|host| host.is_leader());
+    // A paused leader cannot replicate its configuration, so it counts as little as a crashed one.
+    let leaders = leaders(after).into_iter().filter_map(|id| after.host(id));
     if let Some(leader) = leaders.max_by_key(|host| host.node().term()) {
         return !has_quorum(after, leader.node().configuration(), kind, &[]);
     }

@@ -86,6 +86,12 @@ const REGRESSION_SEEDS: &[u64] = &[
     2_544,
     2_562,
     3_208,
+    // The oracle denied that a server which is being removed can have lost entries.
+    28_002,
+    59_914,
+    // The oracle went by a configuration that only a paused leader has.
+    59_859,
+    7_700_102_182,
 ];
 
 /// The results of checking some runs.

@@ -365,17 +365,10 @@ fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
         ServerFault::DiskSlow => disk
             .latency()
             .is_some_and(|latency| latency.max_us > world.settings().disk.max_us),
-        ServerFault::Regressed => world.hosts().iter().any(|leader| {
-            let is_member = leader.node().configuration().contains(id);
-            // The server refuses a leader of an earlier term, whatever that one remembers of it.
-            let is_current = leader.node().term() >= node.term();
-            is_member
-                && host.lost_data_in().is_some()
-                && leader.node().follower(id).is_some_and(|progress| {
-                    progress.mode == Mode::Regressed
-                        || (is_current && progress.match_index > node.log().last().index)
-                })
-        }),
+        ServerFault::Regressed => world
+            .hosts()
+            .iter()
+            .any(|leader| has_lost_entries(leader, host)),
         ServerFault::Slow => host.slow_us() > 0,
         ServerFault::Clock => !host.clock().is_steady(world.now()),
         ServerFault::Removed => {
@@ -387,6 +380,19 @@ fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
         ServerFault::DiskLying => disk.is_lying(),
         ServerFault::LogFull => host.is_up() && node.log().len() >= node.config().max_log_entries,
     }
+}
+
+/// Returns whether `follower` has lost entries that it had acknowledged to `leader`.
+fn has_lost_entries(leader: &Host, follower: &Host) -> bool {
+    let Some(progress) = leader.node().follower(follower.id()) else {
+        return false;
+    };
+
+    // The server refuses a leader of an earlier term, whatever that one remembers of it.
+    let is_current = leader.node().term() >= follower.node().term();
+    let is_short = progress.match_index > follower.node().log().last().index;
+    follower.lost_data_in().is_some()
+        && (progress.mode == Mode::Regressed || (is_current && is_short))
 }
 
 fn link_has_fault(world: &ScenarioWorld, link: &Link, fault: LinkFault) -> bool {
@@ -413,6 +419,13 @@ fn link_has_fault(world: &ScenarioWorld, link: &Link, fault: LinkFault) -> bool 
 
 fn is_gone(world: &ScenarioWorld, fault: &ActiveFault) -> bool {
     match fault {
+        // The repair removes the server, which does not bring its entries back.
+        ActiveFault::Servers(ServerFault::Regressed, ids) => !ids.iter().any(|&id| {
+            world.hosts().iter().any(|leader| {
+                leader.node().configuration().contains(id)
+                    && has_lost_entries(leader, host(world, id))
+            })
+        }),
         ActiveFault::Servers(fault, ids) => !ids.iter().any(|&id| has_fault(world, id, *fault)),
         ActiveFault::Links(fault, links) => !links
             .iter()
