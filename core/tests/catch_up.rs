@@ -134,7 +134,8 @@ fn learner_that_trails_a_busy_leader_stays_promotable() {
     ack_after(&mut host, 3, 0);
     run_for(&mut host, 3 * TIMEOUT_US, |host| {
         let last = host.propose(b"new").index.0;
-        host.receive(4, 1, accepted(last - 1));
+        // A learner that trails by only one entry would always reach its previous target.
+        host.receive(4, 1, accepted((last - 3).max(3)));
         assert!(is_promotable(host));
     });
 }

@@ -83,6 +83,37 @@ fn backoff_is_capped_and_resets_on_becoming_follower_or_leader() {
 }
 
 #[test]
+fn backoff_resets_when_a_pre_candidate_hears_from_a_leader() {
+    let mut host = host(3, |config| {
+        config.backoff = Backoff::Exponential;
+        config.pre_vote = true;
+    });
+    let become_candidate = |host: &mut Host| {
+        host.time_out();
+        let term = host.server.term();
+        let grant = Body::RequestPreVoteReply {
+            term: Term(term.0 + 1),
+            granted: true,
+        };
+        host.receive(2, term.0, grant);
+        host.flush();
+        assert_eq!(host.server.role(), Role::Candidate);
+    };
+
+    become_candidate(&mut host);
+    lose_election(&mut host, 2);
+    assert_eq!(host.server.role(), Role::PreCandidate);
+
+    let mut without_leader = host.clone();
+    become_candidate(&mut without_leader);
+    assert_eq!(without_leader.server.election_timeout_us(), 2 * TIMEOUT_US);
+
+    host.receive(2, 1, append(at(0, 0), &[], 0));
+    become_candidate(&mut host);
+    assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
+}
+
+#[test]
 fn candidate_timeout_range_applies_and_combines_with_doubling() {
     let (min_us, max_us) = (2_000, 2_000);
     let range = Backoff::CandidateRange { min_us, max_us };

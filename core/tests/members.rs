@@ -162,3 +162,29 @@ fn forced_reconfiguration_keeps_the_address_of_an_outgoing_voter() {
     let addresses = ALL.map(|id| forced.address(ServerId(id)).map(|address| &**address));
     assert_eq!(addresses, [Some("one"), Some("two"), None]);
 }
+
+#[test]
+fn forced_reconfiguration_keeps_a_new_address() {
+    let at = |address: &str| {
+        let members = Members::new(vec![ServerId(1)]).unwrap();
+        members.with_address(ServerId(1), address.into())
+    };
+
+    let disk = saved(1, &[1]);
+    let (_, entry) = disk.force_members(&at("old").into(), at("new")).unwrap();
+
+    let address = entry.configuration().unwrap().address(ServerId(1));
+    assert_eq!(address.map(|address| &**address), Some("new"));
+}
+
+#[test]
+fn forced_reconfiguration_locks_out_a_server_whose_removal_may_be_uncommitted() {
+    let mut disk = saved(1, &[1]);
+    disk.entries[0].payload = Payload::Configuration(Arc::new(voters(2)));
+
+    let survivor = Members::new(vec![ServerId(1)]).unwrap();
+    let (_, entry) = disk.force_members(&voters(3), survivor).unwrap();
+
+    let locked_out: Vec<ServerId> = entry.configuration().unwrap().locked_out().collect();
+    assert_eq!(locked_out, [ServerId(2), ServerId(3)]);
+}

@@ -251,6 +251,21 @@ fn invented_applied_index_is_detected() {
     assert_eq!(applied, Some("applied index"));
 }
 
+#[test]
+fn partial_snapshot_of_another_identity_is_detected() {
+    let partial = differing_part(|_, write| {
+        if let Some(SnapshotWrite::Part {
+            snapshot,
+            installs: None,
+            ..
+        }) = write.snapshot.as_deref_mut()
+        {
+            Arc::make_mut(snapshot).taken_by.0 += 1;
+        }
+    });
+    assert_eq!(partial, Some("unfinished snapshot"));
+}
+
 /// Copies members through their accessors as a handwritten codec would, except for `omitted`.
 fn recode(members: &Members, omitted: &str) -> Members {
     let mut copy = Members::new(members.voters().to_vec())
