@@ -104,10 +104,12 @@ impl<'a> QuorumAnalysis<'a> {
         candidate.is_running() && self.can_lead(candidate, Contribution::Vote, &is_running)
     }
 
-    /// Returns the configurations with which a server could get a quorum for `contribution` from the
-    /// servers for which `works` holds, if all links worked and the servers in `stopped` did not run.
+    /// Returns the configuration of each server that could lead with a quorum for `contribution`,
+    /// if all links worked. During a membership change there can be several, and any may prevail.
     ///
-    /// During a membership change, there can be several, because any of them can prevail.
+    /// `works` says which servers count toward the quorum, and may campaign. `stopped` only says
+    /// which cannot lead. A leader with a faulty disk does not work but is not stopped, because it
+    /// can still replicate its configuration.
     pub fn configurations(
         &self,
         contribution: Contribution,

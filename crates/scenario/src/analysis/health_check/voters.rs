@@ -18,9 +18,12 @@ pub(super) struct Voters<'a> {
     analysis: QuorumAnalysis<'a>,
     /// The leader that an action asks for a membership change, and its next configuration.
     change: Option<(ServerId, Configuration)>,
-    /// The servers that are counted as neither voting nor storing entries.
+    /// The servers that neither lead, vote nor store entries.
     pub(super) stopped: Vec<ServerId>,
+    /// The servers that neither vote nor store entries. Unlike a stopped leader, a leader among them
+    /// may still replicate its configuration, so that configuration counts.
     stuck_disks: Vec<ServerId>,
+    /// The servers that vote, but store no entries.
     full_disks: Vec<ServerId>,
     /// The links that the actions cut or restore. The last entry for a link counts.
     links: Vec<LinkState>,
