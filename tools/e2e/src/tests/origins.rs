@@ -241,9 +241,11 @@ fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         let policy;
         let privateRequests = 0;
+        let moduleOptions;
         const realFetch = fetch.bind(window);
         window.fetch = async (url, options) => {
             if (String(url).endsWith("element-test.raft")) privateRequests++;
+            if (String(url).endsWith("/some/folder/raftworks-web_bg.wasm")) moduleOptions = options;
             const response = await realFetch(url, options);
             const headers = new Headers({ "Content-Security-Policy": policy });
             return Object.defineProperty(response, "headers", { value: headers });
@@ -258,6 +260,11 @@ fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             }
         }
         same("the requests for the private file", privateRequests, 0);
+
+        // The upload's server could redirect its module to a private page.
+        await outcome("player=/some/folder/ scenario=leader-crash");
+        const { credentials, redirect } = moduleOptions;
+        same("the request for its module", [credentials, redirect], ["omit", "error"]);
         same("the script's own player", await outcome("src=/element-test.raft"), "(resolved)");
 
         policy = "frame-src 'self' sandbox.test";

@@ -181,7 +181,10 @@ fn upload(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const page = { "Content-Type": "text/html" };
         for (const inert of [
             { "Content-Type": "text/plain" },
+            { "Content-Type": "text/html-sandboxed" },
+            { "Content-Type": "text/html; charset=utf-8, text/plain" },
             { ...page, "Content-Disposition": "attachment" },
+            { ...page, "Content-Disposition": "download" },
             { ...page, "Content-Security-Policy": "sandbox" },
             { ...page, "Content-Security-Policy": "default-src 'none'" },
             { ...page, "Content-Security-Policy": "default-src 'self'; script-src 'none'" },
