@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 /// Creates or replaces the file at `path`, by renaming a new temporary file.
 ///
 /// A symbolic link at `path` is replaced, not followed. A regular file keeps its permissions,
-/// except for setuid and setgid, and its owner if we may set that.
+/// except for setuid and setgid, and its owner and group if we may set them.
 ///
 /// # Errors
 ///
@@ -55,8 +55,9 @@ fn fill(mut file: File, text: &str, old: &Path) -> io::Result<()> {
 fn copy_access(old: &Metadata, file: &File) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 
-    // Only root may give a file away.
-    _ = fchown(file, Some(old.uid()), Some(old.gid()));
+    // Any member of a group may set that group, but only root may give a file away.
+    _ = fchown(file, None, Some(old.gid()));
+    _ = fchown(file, Some(old.uid()), None);
     file.set_permissions(fs::Permissions::from_mode(old.mode() & 0o777))
 }
 
