@@ -11,8 +11,7 @@ use crate::build::playground::DIST;
 use crate::build::{findings, jekyll, npm_package, playground, static_pages};
 use crate::install::tools;
 use crate::process::{
-    build_program, cargo, command, copy_folder, files_in, path_with, remove_leftovers,
-    run as run_command,
+    build_program, cargo, command, copy_folder, files_in, path_with, run as run_command,
 };
 use crate::workspace::target;
 
@@ -152,18 +151,19 @@ pub(crate) fn check_links() -> TaskResult {
 
 /// Builds the book into `folder`.
 pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
+    // mdBook reads every file that it finds, so it gets a copy without an editor's leftovers. The
+    // pages play scenarios from the other two folders.
+    let source = target("book-source");
+    let _ = std::fs::remove_dir_all(&source);
+    for name in ["docs", "scenarios", "static/article"] {
+        copy_folder(name, &source.join(name))?;
+    }
+
     let mut mdbook = command("mdbook");
-    mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
+    mdbook.arg("build").arg(source.join("docs"));
+    mdbook.arg("--dest-dir").arg(folder);
     set_up_preprocessors(&mut mdbook, options)?;
-
-    // mdBook reads every file among the theme's fonts, so it gets a copy without leftovers.
-    let theme = target("book-theme");
-    let _ = std::fs::remove_dir_all(&theme);
-    copy_folder("docs/theme", &theme)?;
-    mdbook.env("MDBOOK_OUTPUT__HTML__THEME", theme);
-
     run_command(&mut mdbook)?;
-    remove_leftovers(folder)?;
 
     match options.base_url {
         Some(url) => fill_in_base_url(folder, url),
