@@ -73,6 +73,7 @@ selected-link-cut = S{ $from } → S{ $to } is cut.
 selected-link-clogged = S{ $from } → S{ $to } holds back all messages.
 selected-link-flapping = S{ $from } → S{ $to } goes down periodically.
 selected-route = From { $from } to { $to }.
+selected-tampered = From an attacker to { $to }, in the name of { $from }.
 selected-due = It is due at { $time }.
 selected-receiver-down = It is due at { $time }, but its receiver is down.
 selected-waits-for-resume = It waits until S{ $server } resumes.

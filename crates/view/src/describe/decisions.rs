@@ -273,7 +273,8 @@ pub(super) fn entry_range(first: u64, last: u64) -> String {
 
 fn stepped_down(server: ServerId, was: Role, reason: StepDownReason) -> Sentence {
     let cause = match reason {
-        StepDownReason::HigherTerm { term, from } => t!("note-higher-term", server = from, term),
+        // The message may be old or forged, so it does not show its sender's current term.
+        StepDownReason::HigherTerm { term, .. } => t!("note-higher-term", term),
         StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
         StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
         StepDownReason::Removed { index } => t!("note-removed", index),

@@ -224,13 +224,14 @@ fn message(world: &ScenarioWorld, id: MessageId, now: Time) -> Vec<String> {
         Some(message) => t!("selected-due", time = i18n::time(message.arrives_at.0)),
     };
 
+    let (from, to) = (describe::address(id.from), describe::address(id.to));
+    let route = match world.in_flight_message(id) {
+        Some(message) if message.tampering.is_some() => t!("selected-tampered", from, to),
+        _ => t!("selected-route", from, to),
+    };
     vec![
         describe::capitalize(describe::message_name(id.kind)),
-        t!(
-            "selected-route",
-            from = describe::address(id.from),
-            to = describe::address(id.to)
-        ),
+        route,
         fate,
     ]
 }
@@ -280,6 +281,18 @@ mod tests {
                 .min_by_key(|message| message.sent_at);
             assert_eq!(message(world, oldest.unwrap().id, world.now())[2], fate);
         }
+    }
+
+    #[test]
+    fn a_forged_message_is_not_attributed_to_a_server() {
+        let run = cluster("at 1s forge vote-request from 2 to 3");
+        let world = run.world();
+        let mut messages = world.in_flight_messages();
+        let forged = messages.find(|message| message.tampering.is_some());
+        assert_eq!(
+            message(world, forged.unwrap().id, world.now())[1],
+            "From an attacker to S3, in the name of S2."
+        );
     }
 
     #[track_caller]

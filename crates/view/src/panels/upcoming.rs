@@ -335,8 +335,14 @@ fn outcome_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> &'static 
     if in_flight.clogged {
         return t!("panel-clogged");
     }
+
+    let is_receiver_paused = match in_flight.id.to {
+        Address::Server(id) => world.host(id).is_some_and(Host::is_paused),
+        Address::Client(_) => false,
+    };
     match in_flight.outcome {
         DeliveryOutcome::Arrives if is_receiver_down(world, in_flight) => t!("panel-receiver-down"),
+        DeliveryOutcome::Arrives if is_receiver_paused => t!("panel-receiver-paused"),
         DeliveryOutcome::Arrives => t!("panel-arrives"),
         DeliveryOutcome::Lost => t!("panel-lost"),
         DeliveryOutcome::Cut => t!("panel-cut"),
@@ -403,6 +409,14 @@ mod tests {
 
     fn rows_of(run: &Run) -> Vec<UpcomingRow> {
         upcoming_events(run, run.world().now().0).rows
+    }
+
+    #[test]
+    fn a_message_that_waits_at_a_paused_server_is_not_in_flight() {
+        let run = run_of("servers 3\nat 1ms timeout 1\nat 500ms pause 2\n", 600_000);
+        let rows = rows_of(&run);
+        let row = rows.iter().find(|row| row.text.contains("S1→S2")).unwrap();
+        assert!(row.text.contains("receiver is paused"), "{}", row.text);
     }
 
     #[test]

@@ -195,6 +195,11 @@ fn is_event_true(text: &str, world: &ScenarioWorld, before: &[Host]) -> bool {
             && appends.any(|sent| sent.to == Address::Server(ServerId(numbers[1])))
     } else if text.contains("sends heartbeats") {
         old.is_leader() && appends.next().is_some()
+    } else if text.contains("steps down") && text.contains("is in term") {
+        let other = world.host(ServerId(numbers[1]));
+        other.is_some_and(|other| other.node().term().0 == numbers[2])
+    } else if text.contains("it sees term") {
+        old.term().0 < numbers[1] && new.term().0 >= numbers[1]
     } else if text.contains("is less up to date") {
         let [.., their_index, their_term, index, term] = numbers[..] else {
             return false;

@@ -316,11 +316,6 @@ pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
 fn describe_end(record: &OperationRecord) -> String {
     match &record.status {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
-        OperationStatus::Abandoned { at }
-            if record.effect.is_none() && !is_read(&record.invocation) =>
-        {
-            t!("panel-abandoned.write", time = time(at.time.0))
-        }
         OperationStatus::Abandoned { at } => t!("panel-abandoned", time = time(at.time.0)),
         OperationStatus::Failed { at, by } => {
             let failed = describe::response_name(&ResponseBody::Failed);

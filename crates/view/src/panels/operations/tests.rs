@@ -217,14 +217,14 @@ fn a_read_has_a_point_only_if_its_value_was_current() {
 }
 
 #[test]
-fn only_a_write_without_an_effect_may_still_take_one() {
-    for (request, may_take_effect) in [
-        ("write x=2 to 1", false),
+fn an_abandoned_request_gets_no_prediction() {
+    for (request, took_effect) in [
+        ("write x=2 to 1", true),
         ("read x to 1", false),
-        ("isolate 1; at 300ms write x=2 to 1", true),
+        ("isolate 1; at 300ms write x=2 to 1", false),
     ] {
         let text = last_request(&format!("at 300ms {request}; at 301ms abandon"));
-        assert!(text.contains("abandoned at 0.301 s"), "{text}");
-        assert_eq!(text.contains("may still"), may_take_effect, "{text}");
+        assert!(text.ends_with("abandoned at 0.301 s."), "{text}");
+        assert_eq!(text.contains("took effect"), took_effect, "{text}");
     }
 }
