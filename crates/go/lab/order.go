@@ -27,6 +27,7 @@ var orderAdvice = []string{
 var restartAdvice = []string{
 	"Why it matters: The service restarts from the Persister's snapshot, and needs every later command in order.",
 	trimRule,
+	"After a restart, lastApplied begins at the index of the Persister's snapshot.",
 }
 
 // applyMessage is a command or a snapshot that the service has accepted from applyCh.
@@ -82,7 +83,7 @@ func (s *server) mayLackSnapshot(command applyMessage, next []applyMessage) bool
 
 	isFirst := s.hasRestarted && s.applied == stored && !slices.ContainsFunc(s.history, isCommand)
 	skipsAhead := command.index > int64(stored) && !slices.ContainsFunc(next, isOvertaken)
-	return s.lab.layout.log == nil && isFirst && skipsAhead
+	return s.lab.parts.snapshots && s.lab.layout.log == nil && isFirst && skipsAhead
 }
 
 // nextMessages receives the messages that are about to arrive, which may include the overtaken one.

@@ -181,8 +181,8 @@ impl fmt::Display for LivenessFailure {
                 within_us,
             } => write!(
                 f,
-                "S{follower} has refused {count} AppendEntries in a row within {}ms, and \
-                 S{leader} is trying prev_log_index {prev_log_index} again",
+                "S{follower} has refused {count} AppendEntries within {}ms without progress, \
+                 and S{leader} is trying prev_log_index {prev_log_index} again",
                 within_us.div_ceil(1000)
             ),
             LivenessFailure::LeavesJoint(leader) => {

@@ -823,13 +823,22 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         // With retries, the run would reach the limit on events before its deadline.
         let lab = lab.with_edits(&[RETRIES_AT_ONCE]);
         let report = lab.expect(1, TEN_SEEDS);
-        let phrases = [
-            "FAILED: Liveness",
-            "AppendEntries in a row",
-            "Last request to",
-        ];
+        let phrases = ["FAILED: Liveness", "without progress", "Last request to"];
         assert_says(&report, &phrases);
         assert_says(&lab.expect(1, after(&report, "Reproduce:")), &phrases);
+
+        // Frequent heartbeats reach the limit sooner, and accepted ones are no progress.
+        let lab = lab.with_edits(&[
+            ("heartbeatInterval = 100", "heartbeatInterval = 8"),
+            ("if previous < r.base {", "if previous < r.base && len(batch.Entries) > 0 {"),
+            (
+                "func (r *Replica) replicate() {",
+                "func (r *Replica) replicate() { empty := &Batch{Term: r.currentTerm}
+                r.forEachPeer(func(peer int) { r.host.Invoke(peer, \"OnBatch\", empty, &BatchResult{}) })",
+            ),
+        ]);
+        let fuzz = "raftworks go fuzz . --shrink-time-limit 1ms --seeds 6..7";
+        assert_says(&lab.expect(1, fuzz), &phrases);
     }
 
     #[test]
@@ -875,6 +884,18 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
                 assert!(!report.contains(wrong), "{report}");
             }
         }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn without_snapshots_a_skipped_command_is_not_blamed_on_one() {
+        let load = "snapshot, r.base, r.base";
+        let skips = format!("{load}; if r.lastIndex() > 1 {{ r.applied++ }}");
+        let lab = Lab::with_flaw("none").with(load, &skips);
+
+        let report = lab.expect(1, &format!("{TEN_SEEDS} --public-api --part c"));
+        assert_says(&report, &["applyCh got index 2 after index 0"]);
+        assert!(!report.contains("trims"), "{report}");
     }
 
     #[test]
