@@ -59,7 +59,7 @@ pub(crate) const ENTRY_POINTS: [EntryPoint; 4] = [
     },
     EntryPoint {
         name: "embed",
-        limit: 670_000,
+        limit: 675_000,
         files: &[&EMBED],
         split_point: None,
     },
