@@ -102,7 +102,7 @@ mod tests {
                 let leaders = run.world().hosts().iter();
                 for node in leaders
                     .filter(|host| host.is_leader())
-                    .map(|host| host.node())
+                    .map(raftworks_sim::Host::node)
                 {
                     let log = node.log();
                     let committed = log.get(node.commit_index());
