@@ -547,19 +547,35 @@ fn lost_snapshot_gets_no_invented_term() {
     assert_says(&report, &["Save has erased or omitted"]);
     assert!(!report.contains("Log Matching"), "{report}");
 
-    // This one keeps its first snapshot. The search continues without the log, and finds the bug
-    // through `applyCh`.
+    // This one keeps its first snapshot.
     let store = "r.host.Store(buffer.Bytes(), r.snapshot)";
     let keep_first = "_, first := r.host.Load()
         if len(first) == 0 { first = r.snapshot }
         r.host.Store(buffer.Bytes(), first)";
     let lab = Lab::with_flaw("none").with(store, keep_first);
+    let report = lab.expect(1, search);
+    assert_says(&report, &["its Persister lacks the snapshot"]);
+    for wrong in ["Log Matching", "reader of applyCh"] {
+        assert!(!report.contains(wrong), "{report}");
+    }
+
+    // This one damages its snapshot in later calls, so the driver cannot read it after a restart.
+    // The search continues without the log, and finds the bug through `applyCh`.
+    let damage = "snapshot := r.snapshot
+        if _, old := r.host.Load(); len(old) > 0 { snapshot = old[1:] }
+        r.host.Store(buffer.Bytes(), snapshot)";
+    let lab = Lab::with_flaw("none").with(store, damage);
+    let scenario = "servers 3\nuntil 4s\nat 1s write x=1 to leader\nat 1500ms snapshot all\n\
+                    at 1600ms write x=2 to leader\nat 2s crash 1\nat 2100ms restart 1\n";
+    lab.write("restart.raft", scenario);
+
     let phrases = [
         "no snapshot with that index was seen",
         "Starting again without the log",
         "reader of applyCh",
     ];
-    assert_says(&lab.expect(1, search), &phrases);
+    let report = lab.expect(1, &format!("{search} --scenario restart.raft"));
+    assert_says(&report, &phrases);
 }
 
 #[test]
