@@ -4,6 +4,7 @@ mod common;
 mod document;
 mod experiments;
 mod explanations;
+mod fixtures;
 mod fmt;
 mod fuzz;
 mod gallery;

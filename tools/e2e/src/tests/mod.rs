@@ -14,6 +14,7 @@ mod embed;
 mod embedding_guide;
 mod explore;
 mod first_visit;
+mod fixtures;
 mod host_pages;
 mod hostile;
 mod labs;
@@ -134,6 +135,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     code::TESTS,
     recordings::TESTS,
     share::TESTS,
+    fixtures::TESTS,
     element::TESTS,
     origins::TESTS,
     embed::TESTS,

@@ -20,7 +20,7 @@ const RECORDING: &str = include_str!("../../../../docs/recordings/noraft-0.4.0.r
 const IS_OPEN: &str = "return !!document.querySelector('[data-verdict=violated].is-bad')";
 const IS_CLOSED: &str = "return !!document.querySelector('.player.explore .toolbar')";
 
-fn drop_file(browser: &Browser<'_>, name: &str, text: &str) -> TestResult {
+pub(super) fn drop_file(browser: &Browser<'_>, name: &str, text: &str) -> TestResult {
     let script = r"
         const dataTransfer = new DataTransfer();
         dataTransfer.items.add(new File([arguments[1]], arguments[0]));
