@@ -1,10 +1,8 @@
 //! Reads, plays and writes a recording of an external implementation.
 
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
-use raftworks_harness::read_regular_file;
+use raftworks_harness::write_numbered;
 use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
 
@@ -34,27 +32,11 @@ pub(crate) fn play(path: &Path) -> Result<RecordedRun, String> {
         .map_err(|error| format_error(&input::name(path), &text, &error))
 }
 
-/// Writes `json` to the first of `stem.raftrec`, `stem_2.raftrec` and so on that is new or already
-/// has these contents. The harness numbers the files of `fuzz` and `shrink` in the same way.
+/// Writes `json` to `stem.raftrec`, or to a numbered file if that has other contents.
 pub(crate) fn write_recording(directory: &Path, stem: &str, json: &str) -> Result<PathBuf, String> {
-    fs::create_dir_all(directory).map_err(|error| io_error("write", directory, &error))?;
-
-    let extension = Recording::EXTENSION;
-    let mut path = directory.join(format!("{stem}.{extension}"));
-    let mut number = 1_u64;
-    loop {
-        match File::create_new(&path).and_then(|mut file| file.write_all(json.as_bytes())) {
-            Ok(()) => return Ok(path),
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(io_error("write", &path, &error)),
-        }
-        if read_regular_file(&path).is_some_and(|old| old == json) {
-            return Ok(path);
-        }
-
-        number += 1;
-        path = directory.join(format!("{stem}_{number}.{extension}"));
-    }
+    write_numbered(directory, stem, Recording::EXTENSION, |_| json.to_owned())
+        .map(|file| file.path)
+        .map_err(|error| io_error("write", directory, &error))
 }
 
 /// Returns the file's contents, unless the playground would refuse them.

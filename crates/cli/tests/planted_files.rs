@@ -14,20 +14,20 @@ const FORMATTED: &str = "servers 3\n";
 const PRECIOUS: &str = "precious\n";
 
 /// A search of a program that quits after its handshake, and so fails.
-const FUZZ: &str = r#"raftworks fuzz --seeds 0..1 --threads 1 -- sh -c '
+pub(crate) const FUZZ: &str = r#"raftworks fuzz --seeds 0..1 --threads 1 -- sh -c '
     read -r line; echo "{\"seq\":1,\"protocol\":1,\"name\":\"quits\"}"; read -r line'"#;
 
 /// A function that makes a link at a path.
 type Plant<'a> = &'a dyn Fn(&Path) -> std::io::Result<()>;
 
 /// An empty working directory, and next to it a file that no command may change.
-struct Checkout {
+pub(crate) struct Checkout {
     root: PathBuf,
     outside: PathBuf,
 }
 
 impl Checkout {
-    fn new() -> Checkout {
+    pub(crate) fn new() -> Checkout {
         let root = PathBuf::from(temp_path("checkout"));
         let _ = fs::remove_dir_all(&root);
         fs::create_dir(&root).unwrap();
@@ -37,13 +37,13 @@ impl Checkout {
         Checkout { root, outside }
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.root.join(name)
     }
 
     /// Runs shell code, and asserts its exit status and that the outside file is unchanged.
     #[track_caller]
-    fn expect(&self, status: i32, code: &str) -> Output {
+    pub(crate) fn expect(&self, status: i32, code: &str) -> Output {
         let output = Command::new("sh")
             .args(["-c", &format!("raftworks() {{ \"$CLI\" \"$@\"; }}; {code}")])
             .env("CLI", env!("CARGO_BIN_EXE_raftworks"))
@@ -75,7 +75,6 @@ impl Checkout {
                 fs::remove_dir_all(&folder).unwrap();
                 fs::create_dir(&folder).unwrap();
                 plant(path).unwrap();
-                plant(&folder.join(".raftworks-1.tmp")).unwrap();
 
                 self.expect(status, code);
                 assert!(!missing.exists());
@@ -87,15 +86,15 @@ impl Checkout {
     }
 }
 
-fn read(path: &Path) -> String {
+pub(crate) fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap()
 }
 
-fn mode(path: &Path) -> u32 {
+pub(crate) fn mode(path: &Path) -> u32 {
     path.metadata().unwrap().permissions().mode() & 0o7777
 }
 
-fn files_in(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn files_in(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).unwrap();
     entries.map(|entry| entry.unwrap().path()).collect()
 }
@@ -109,16 +108,11 @@ fn fmt_changes_only_the_named_file() {
     let _ = chown(&scenario, Some(1234), None);
     let owner = scenario.metadata().unwrap().uid();
     fs::set_permissions(&scenario, Permissions::from_mode(0o4750)).unwrap();
-    for link in ["a.raft.new", ".raftworks-1.tmp"] {
-        symlink(&checkout.outside, checkout.path(link)).unwrap();
-    }
-    fs::write(checkout.path(".raftworks-2.tmp"), PRECIOUS).unwrap();
 
     checkout.expect(0, "raftworks fmt a.raft");
     assert_eq!((&*read(&scenario), mode(&scenario)), (FORMATTED, 0o750));
     assert_eq!(scenario.metadata().unwrap().uid(), owner);
-    assert_eq!(read(&checkout.path(".raftworks-2.tmp")), PRECIOUS);
-    assert_eq!(files_in(&checkout.root).len(), 4);
+    assert_eq!(files_in(&checkout.root).len(), 1);
 }
 
 #[test]

@@ -22,7 +22,7 @@ mod toolchain;
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher as _};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::path::{Path, PathBuf};
 
 pub use lab::{LAB_NAME_PREFIX, LabDescription, LabOptions, unreadable_log};
@@ -37,23 +37,6 @@ fn hash(value: &impl Hash) -> String {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     format!("{:016x}", hasher.finish())
-}
-
-/// Makes a new file or folder in `folder` with `create`, under the first temporary name that is free.
-fn create_partial<T>(
-    folder: &Path,
-    create: impl Fn(&Path) -> io::Result<T>,
-) -> io::Result<(PathBuf, T)> {
-    std::fs::create_dir_all(folder)?;
-
-    let mut number = 1_u64;
-    loop {
-        let path = folder.join(format!("partial-{number}"));
-        match create(&path) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            result => return result.map(|created| (path, created)),
-        }
-    }
 }
 
 fn io_error(verb: &str, path: &Path, error: &io::Error) -> String {

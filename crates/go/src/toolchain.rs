@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::{fs, io};
 
-use crate::{create_partial, io_error};
+use crate::io_error;
 
 /// The supported releases, newest first. An installed Go may differ from one of them in its last
 /// number. If it matches neither, the first release is downloaded.
@@ -114,16 +114,22 @@ impl Environment {
         // An overlay cannot replace files in the module cache, so use a copy of this release.
         let root = cache.join(&self.version);
         if !root.exists() {
-            let (partial, ()) = create_partial(&cache, |partial| fs::create_dir(partial))
-                .map_err(|error| io_error("write", &cache, &error))?;
-            copy_folder(&self.root, &partial)
-                .map_err(|error| io_error("write", &partial, &error))?;
-            // Another process may have finished its copy first.
-            if fs::rename(&partial, &root).is_err() {
-                _ = fs::remove_dir_all(&partial);
-            }
+            copy_atomically(&self.root, &cache, &root)
+                .map_err(|error| io_error("write", &root, &error))?;
         }
         Ok(Toolchain { root, cache })
+    }
+}
+
+/// Copies the folder `from` to `to`, which is in `parent`.
+fn copy_atomically(from: &Path, parent: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(parent)?;
+    let partial = tempfile::tempdir_in(parent)?;
+    copy_folder(from, partial.path())?;
+    match fs::rename(&partial, to) {
+        // Another process may have finished its copy first.
+        Err(_) if to.exists() => Ok(()),
+        result => result,
     }
 }
 

@@ -12,40 +12,84 @@ use std::path::{Path, PathBuf};
 /// # Errors
 ///
 /// Returns the first I/O error. Whatever was at `path` is then unchanged.
-pub fn replace_file(path: &Path, text: &str) -> io::Result<()> {
-    let (temporary, file) = create_temporary(path)?;
-    let result = fill(file, text, path).and_then(|()| fs::rename(&temporary, path));
-    if result.is_err() {
-        _ = fs::remove_file(&temporary);
+pub fn replace_file(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
+    // Unlike `tempfile_in`, this gives a new file the usual permissions.
+    let (file, temporary) = tempfile::Builder::new()
+        .prefix(".raftworks-")
+        .make_in(path.parent().unwrap_or(path), |name| File::create_new(name))?
+        .into_parts();
+    fill(file, contents.as_ref(), path)?;
+    Ok(temporary.persist(path)?)
+}
+
+/// Creates a file that must not exist yet, not even as a symbolic link.
+///
+/// # Errors
+///
+/// Returns the first I/O error, and leaves no partial file.
+pub fn create_file(path: &Path, text: &str) -> io::Result<()> {
+    let written = File::create_new(path)?.write_all(text.as_bytes());
+    if written.is_err() {
+        _ = fs::remove_file(path);
     }
-    result
+    written
 }
 
-/// Returns the text at `path` if that is a regular file. A link could lead to a pipe or a device,
-/// which may never end.
-pub fn read_regular_file(path: &Path) -> Option<String> {
-    regular_file(path)?;
-    fs::read_to_string(path).ok()
+/// The file that [`write_numbered`] has chosen.
+#[derive(Debug)]
+pub struct NumberedFile {
+    /// The path, including the directory.
+    pub path: PathBuf,
+    /// False if the file already existed.
+    pub is_new: bool,
 }
 
-/// Creates a file next to `path`, under the first name that is free.
-fn create_temporary(path: &Path) -> io::Result<(PathBuf, File)> {
+/// Writes to the first of `stem.extension`, `stem_2.extension` and so on that is new or already has
+/// the contents, which `text_at` returns for a path. An existing file is never changed, because it
+/// may be the input of this run or have the user's notes.
+///
+/// # Errors
+///
+/// Returns the first I/O error.
+pub fn write_numbered(
+    directory: &Path,
+    stem: &str,
+    extension: &str,
+    text_at: impl Fn(&Path) -> String,
+) -> io::Result<NumberedFile> {
+    fs::create_dir_all(directory)?;
+
+    let mut path = directory.join(format!("{stem}.{extension}"));
     let mut number = 1_u64;
     loop {
-        let temporary = path.with_file_name(format!(".raftworks-{number}.tmp"));
-        match File::create_new(&temporary) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            result => return result.map(|file| (temporary, file)),
+        let text = text_at(&path);
+        match create_file(&path, &text) {
+            Ok(()) => return Ok(NumberedFile { path, is_new: true }),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+            Err(_) if has_text(&path, &text) => {
+                return Ok(NumberedFile {
+                    path,
+                    is_new: false,
+                });
+            }
+            Err(_) => number += 1,
         }
+        path = directory.join(format!("{stem}_{number}.{extension}"));
     }
+}
+
+/// Returns whether `path` is a regular file with this text. A link could lead to a pipe or a
+/// device, which may never end.
+fn has_text(path: &Path, text: &str) -> bool {
+    regular_file(path).is_some() && fs::read(path).is_ok_and(|old| old == text.as_bytes())
 }
 
 /// Writes and closes the file that is to replace `old`.
-fn fill(mut file: File, text: &str, old: &Path) -> io::Result<()> {
+fn fill(mut file: File, contents: &[u8], old: &Path) -> io::Result<()> {
     if let Some(metadata) = regular_file(old) {
         copy_access(&metadata, &file)?;
     }
-    file.write_all(text.as_bytes())?;
+    file.write_all(contents)?;
 
     // Some file systems report a full disk only now.
     file.sync_all()

@@ -35,7 +35,7 @@ mod watchdog;
 
 pub use adapter::Adapter;
 #[doc(hidden)]
-pub use files::{read_regular_file, replace_file};
+pub use files::{NumberedFile, create_file, replace_file, write_numbered};
 pub use harness::Harness;
 #[doc(hidden)]
 pub use layout::wrap;

@@ -572,6 +572,36 @@ fn a_failure_is_on_disk_while_it_is_shrunk() {
 }
 
 #[test]
+fn shrinking_keeps_the_file_that_a_killed_test_has_left() {
+    static LEFT: std::sync::OnceLock<(PathBuf, String)> = std::sync::OnceLock::new();
+
+    fn directory() -> PathBuf {
+        PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("left-unshrunk")
+    }
+
+    let _ = std::fs::remove_dir_all(directory());
+    let library = Tampered {
+        start: |_, _| {
+            let files = std::fs::read_dir(directory()).into_iter().flatten();
+            for path in files.map(|file| file.unwrap().path()) {
+                if path.to_string_lossy().ends_with("unshrunk.raft") {
+                    LEFT.get_or_init(|| (path.clone(), std::fs::read_to_string(&path).unwrap()));
+                }
+            }
+        },
+        ..Tampered::new::<Textbook<true>>()
+    };
+    let harness = harness(library).output_dir(directory()).shrink_runs(10);
+    assert_eq!(harness.fuzz().verdict(), Verdict::Failed);
+
+    let (path, text) = LEFT.get().unwrap();
+    std::fs::write(path, text).unwrap();
+    let report = harness.shrink(&raftworks_harness::Scenario::parse(text).unwrap());
+    assert_eq!(report.verdict(), Verdict::Failed);
+    assert_eq!(std::fs::read_to_string(path).unwrap(), *text);
+}
+
+#[test]
 fn shrinking_ends_at_its_time_limit() {
     let report = harness_for::<Textbook<true>>()
         .shrink_time_limit(Duration::ZERO)

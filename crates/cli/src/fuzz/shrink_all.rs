@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use raftworks_harness::replace_file;
+use raftworks_harness::write_numbered;
 
 use super::failure::FuzzFailure;
 use super::run_seed::FuzzSource;
@@ -46,18 +46,19 @@ pub(super) fn shrink_and_save(
             continue;
         };
 
-        let path = dir.join(file_name(failure));
-        replace_file(&path, &shrunk.text()).map_err(|error| io_error("write", &path, &error))?;
+        let path = write_numbered(dir, &file_stem(failure), "raft", |_| shrunk.text())
+            .map_err(|error| io_error("write", dir, &error))?
+            .path;
         let summary = shrunk.summary().replace('\n', "\n    ");
         status(&format!("wrote {}\n    {summary}", path.display()));
     }
     Ok(())
 }
 
-fn file_name(failure: &FuzzFailure) -> String {
+fn file_stem(failure: &FuzzFailure) -> String {
     let kind = failure
         .property
         .to_lowercase()
         .replace(|c: char| !c.is_alphanumeric(), "-");
-    format!("{kind}-{}.raft", failure.seed)
+    format!("{kind}-{}", failure.seed)
 }

@@ -38,5 +38,5 @@ fn write_pages(command: &Command, name: &str, dir: &Path) -> Result<(), String> 
 fn write_page(command: &Command, path: &Path) -> io::Result<()> {
     let mut text = Vec::new();
     clap_mangen::Man::new(command.clone()).render(&mut text)?;
-    raftworks_harness::replace_file(path, &String::from_utf8_lossy(&text))
+    raftworks_harness::replace_file(path, text)
 }

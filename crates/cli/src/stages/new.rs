@@ -1,11 +1,11 @@
 //! `raftworks new`: writes a starting project, with the tasks of all stages in its README.
 
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::Write as _;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use raftworks_harness::create_file;
 use raftworks_stages::Stage;
 use raftworks_stages::explain::SourceLanguage;
 use raftworks_stages::task::{Task, with_missing_stubs};
@@ -179,14 +179,10 @@ fn write_files(directory: &Path, files: &[(&str, &str)]) -> Result<(), String> {
         fs::create_dir_all(parent).map_err(|error| io_error("create", parent, &error))?;
     }
     for (path, text) in &files {
-        create(path, text).map_err(|error| io_error("write", path, &error))?;
+        create_file(path, text).map_err(|error| io_error("write", path, &error))?;
         print(&format!("Wrote {}\n", path.display()))?;
     }
     Ok(())
-}
-
-fn create(path: &Path, text: &str) -> std::io::Result<()> {
-    File::create_new(path)?.write_all(text.as_bytes())
 }
 
 fn readme(language: Language, first: Stage) -> String {

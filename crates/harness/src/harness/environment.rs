@@ -114,11 +114,10 @@ mod tests {
 
     #[test]
     fn files_go_to_a_target_directory_that_cargo_has_not_created() {
-        let target = std::env::temp_dir().join(format!("raftworks-target-{}", std::process::id()));
-        std::fs::create_dir_all(&target).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let target = folder.path();
         std::fs::write(target.join(".rustc_info.json"), "{}").unwrap();
         let directory = output_dir_of(&target.join("debug/deps/test"));
-        std::fs::remove_dir_all(&target).unwrap();
         assert_eq!(directory, target.join("raftworks"));
         assert_eq!(
             output_dir_of(Path::new("/test")),

@@ -9,6 +9,7 @@ use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, External, NodeErrorKind};
 
 use super::Harness;
+use super::save::save_recording;
 use crate::declared::Declared;
 use crate::report::{Failure, Report};
 use crate::trial::Trial;
@@ -132,7 +133,8 @@ impl Harness {
         report: &mut Report,
     ) {
         if failure.kind != FailureKind::Unsupported {
-            match self.save(&mut failure, trial.recording.as_ref(), "") {
+            let saved = self.save_scenario(&mut failure, "");
+            match saved.and_then(|_| save_recording(&mut failure, trial.recording.as_ref())) {
                 Ok(()) => {
                     for path in superseded {
                         _ = std::fs::remove_file(path);
@@ -145,10 +147,17 @@ impl Harness {
         report.failure = Some(failure);
     }
 
-    /// Saves `failure` in case the test is killed while it shrinks, and returns the files' paths.
+    /// Saves `failure` in case the test is killed while it shrinks, and returns the paths of the
+    /// files to delete afterwards.
     fn save_unshrunk(&self, mut failure: Failure, trial: &Trial) -> Vec<PathBuf> {
         // An error is left for the final write to report.
-        _ = self.save(&mut failure, trial.recording.as_ref(), " unshrunk");
+        let is_new = self.save_scenario(&mut failure, " unshrunk");
+        _ = save_recording(&mut failure, trial.recording.as_ref());
+
+        // The user may be shrinking the very file that a killed test has left.
+        if is_new == Ok(false) {
+            return Vec::new();
+        }
         failure
             .scenario_path
             .into_iter()

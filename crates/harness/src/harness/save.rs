@@ -1,13 +1,12 @@
 //! Writes the scenario and the recording of a failure to the output directory.
 
-use std::fs::File;
-use std::io::{self, ErrorKind, Write as _};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 
 use raftworks_scenario::recording::Recording;
 
 use super::{Harness, environment};
-use crate::files::{read_regular_file, replace_file};
+use crate::files::{NumberedFile, replace_file, write_numbered};
 use crate::layout::shorten;
 use crate::report::Failure;
 use crate::shell::shell_quote;
@@ -16,14 +15,13 @@ use crate::shell::shell_quote;
 const MAX_STEM_BYTES: usize = 120;
 
 impl Harness {
-    /// Writes the scenario and the recording of `failure`, and stores their paths in it. In their
-    /// names, `suffix` follows the seed.
-    pub(super) fn save(
+    /// Writes the scenario of `failure`, and stores its path. In its name, `suffix` follows the
+    /// seed. Returns whether the file is new.
+    pub(super) fn save_scenario(
         &self,
         failure: &mut Failure,
-        recording: Option<&Recording>,
         suffix: &str,
-    ) -> Result<(), String> {
+    ) -> Result<bool, String> {
         let directory = self
             .output_dir
             .clone()
@@ -40,19 +38,10 @@ impl Harness {
             let reproduce = self.reproduce_comment(path);
             format!("# {}\n{reproduce}{}", shorten(&comment), failure.scenario)
         };
-        let path = write_scenario(&directory, &stem, text_at)
+        let NumberedFile { path, is_new } = write_numbered(&directory, &stem, "raft", text_at)
             .map_err(|error| write_error(&directory.join(format!("{stem}.raft")), &error))?;
-        let recording_path = path.with_extension(Recording::EXTENSION);
         failure.scenario_path = Some(path);
-
-        let Some(recording) = recording else {
-            return Ok(());
-        };
-        let json = playable_json(recording).ok_or("The run is too long to be recorded.")?;
-        replace_file(&recording_path, &json)
-            .map_err(|error| write_error(&recording_path, &error))?;
-        failure.recording_path = Some(recording_path);
-        Ok(())
+        Ok(is_new)
     }
 
     /// Returns the comment line with the command that runs the scenario at `path`, if there is one.
@@ -63,6 +52,21 @@ impl Harness {
         let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
         format!("# Reproduce: {}\n", command.replace(char::is_control, " "))
     }
+}
+
+/// Writes `recording` next to the saved scenario of `failure`, and stores its path.
+pub(super) fn save_recording(
+    failure: &mut Failure,
+    recording: Option<&Recording>,
+) -> Result<(), String> {
+    let (Some(scenario_path), Some(recording)) = (&failure.scenario_path, recording) else {
+        return Ok(());
+    };
+    let path = scenario_path.with_extension(Recording::EXTENSION);
+    let json = playable_json(recording).ok_or("The run is too long to be recorded.")?;
+    replace_file(&path, json).map_err(|error| write_error(&path, &error))?;
+    failure.recording_path = Some(path);
+    Ok(())
 }
 
 /// Returns `recording` as JSON, unless the playground would refuse to load it.
@@ -89,36 +93,6 @@ fn file_stem(title: &str) -> String {
 
     // Keep the end, which has the seed.
     stem[stem.len().saturating_sub(MAX_STEM_BYTES)..].to_owned()
-}
-
-/// Writes a scenario to the first of `stem.raft`, `stem_2.raft` and so on that is new or has the same
-/// scenario. The header may differ. `text_at` returns the contents for a path.
-fn write_scenario(
-    directory: &Path,
-    stem: &str,
-    text_at: impl Fn(&Path) -> String,
-) -> io::Result<PathBuf> {
-    std::fs::create_dir_all(directory)?;
-
-    let mut path = directory.join(format!("{stem}.raft"));
-    let mut number = 1_u64;
-    loop {
-        let text = text_at(&path);
-        let is_same = |old: String| without_header(&old).eq(without_header(&text));
-        match File::create_new(&path) {
-            Ok(mut file) => return file.write_all(text.as_bytes()).map(|()| path),
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
-            Err(_) if read_regular_file(&path).is_some_and(is_same) => {
-                return replace_file(&path, &text).map(|()| path);
-            }
-            Err(_) => number += 1,
-        }
-        path = directory.join(format!("{stem}_{number}.raft"));
-    }
-}
-
-fn without_header(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().skip_while(|line| line.starts_with('#'))
 }
 
 fn write_error(path: &Path, error: &io::Error) -> String {
