@@ -12,8 +12,7 @@ use raftworks_view::markup::escape;
 use raftworks_view::timeline::Position;
 
 use crate::diagnostic::with_help;
-use crate::input::io_error;
-use crate::output::{SUCCESS, print, print_data, status};
+use crate::output::{Inputs, SUCCESS, print, print_data, status, write_file};
 use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::resolve_position_option;
@@ -200,6 +199,10 @@ fn too_large(reason: &str) -> String {
 }
 
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
+    Inputs::default()
+        .file(arguments.played.file())
+        .refuse("--output", arguments.output.as_deref())?;
+
     let animation = match arguments.played.file() {
         Some(path) if recording_file::is_recording(path) => render_recording(arguments, path)?,
         _ => render_scenario(arguments)?,
@@ -221,7 +224,7 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         print_data(&svg)?;
         return Ok(SUCCESS);
     };
-    std::fs::write(path, &svg).map_err(|error| io_error("write", path, &error))?;
+    write_file(path, &svg)?;
 
     let url = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
     print(&format!(

@@ -18,6 +18,7 @@ mod lab_output;
 mod link;
 mod mdbook;
 mod options;
+mod outputs;
 mod planted_files;
 mod program_errors;
 mod program_schema;

@@ -208,7 +208,7 @@ fn resume_keeps_a_last_line_that_is_not_truncated() {
 
     fs::write(&path, "my notes").expect("a file");
     let foreign = raftworks(&[&["fuzz"], &arguments[..]].concat());
-    assert!(stderr(&foreign).contains("not a JSON object"));
+    assert!(stderr(&foreign).contains("holds no fuzz results"));
     assert_eq!(fs::read_to_string(&path).expect("the notes"), "my notes");
 
     // A complete result that lacks only its newline is not run again.

@@ -36,7 +36,7 @@ use shrink_all::shrink_and_save;
 use totals::FuzzTotals;
 
 use crate::json_lines::LineWriter;
-use crate::output::{self, counted, print, print_json, status, success_if};
+use crate::output::{self, Inputs, counted, print, print_json, status, success_if};
 use crate::program::ProgramArguments;
 use crate::progress::{bar, interrupt_flag};
 
@@ -97,6 +97,14 @@ const NOT_FOR_CONFORMANCE: [&str; 6] = [
 ];
 
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
+    if let Some(path) = &arguments.json_lines {
+        Inputs::default()
+            .file(arguments.file.as_deref())
+            .program(&arguments.program.command)
+            .refuse("--json-lines", Some(path))?;
+        result_file::refuse_other_file(path)?;
+    }
+
     let mut source = arguments.source.source(arguments.file.as_deref())?;
     let harness = arguments.program.start(None, arguments.shrink.as_deref())?;
     if arguments.conformance

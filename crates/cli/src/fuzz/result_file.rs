@@ -13,9 +13,13 @@ use serde_json::{Value, json};
 use super::failure::FuzzFailure;
 use super::run_seed::{FuzzSource, SeedResult};
 use super::seeds::SeedRange;
+use crate::diagnostic::with_help;
+use crate::input;
 use crate::json_lines::LineReader;
 
 const VERSION: u64 = 5;
+/// The text with which every line starts.
+const LINE_START: &str = r#"{"caveats":"#;
 /// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
 
@@ -148,6 +152,35 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
         }
     }
     Ok(records)
+}
+
+/// Fails if writing results to `path` would destroy something else. `--json` takes no value, so
+/// `--json-lines` is easily put in front of the scenario.
+pub(super) fn refuse_other_file(path: &Path) -> Result<(), String> {
+    let has_contents = path
+        .metadata()
+        .is_ok_and(|file| file.is_file() && file.len() > 0);
+    // As an output, `-` is a file and not standard input.
+    if !has_contents || holds_results(&Path::new(".").join(path))? {
+        return Ok(());
+    }
+    Err(with_help(
+        &format!(
+            "refusing to overwrite {}, which holds no fuzz results",
+            path.display()
+        ),
+        "--json-lines takes the name of the file to write, as in --json-lines results.jsonl",
+    ))
+}
+
+/// Returns whether a file starts with a record of any version, or with a truncated one.
+fn holds_results(path: &Path) -> Result<bool, String> {
+    if input::lossy_prefix(path, LINE_START.len())? == LINE_START {
+        return Ok(true);
+    }
+    // Another tool may have rewritten the lines.
+    let first = LineReader::open(path)?.next_ignoring_truncation();
+    Ok(matches!(first, Ok(Some(record)) if record["fuzz"].is_u64()))
 }
 
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {

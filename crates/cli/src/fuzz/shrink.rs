@@ -13,8 +13,7 @@ use raftworks_view::i18n::time;
 
 use super::failure::FuzzFailure;
 use super::run_seed::{FuzzSource, SourceArguments};
-use crate::input::io_error;
-use crate::output::{FAILURE, SUCCESS, counted, print_data, status};
+use crate::output::{FAILURE, Inputs, SUCCESS, counted, print_data, status, write_file};
 use crate::program::{self, ProgramArguments};
 use crate::progress::interrupt_flag;
 
@@ -47,6 +46,11 @@ pub(crate) struct ShrinkArguments {
 }
 
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
+    // The result may replace the scenario, as a smaller version of it.
+    Inputs::default()
+        .program(&arguments.program.command)
+        .refuse("--output", arguments.output.as_deref())?;
+
     let mut source = arguments.source.source(arguments.file.as_deref())?;
     // clap requires a file or `--seed`, so the default is never used.
     let own_seed = source.given_scenario().map(|scenario| scenario.seed);
@@ -128,7 +132,7 @@ fn nothing_to_shrink(seed: u64, target: Option<ShrinkTarget>) -> u8 {
 
 fn write_result(arguments: &ShrinkArguments, text: &str) -> Result<(), String> {
     match &arguments.output {
-        Some(path) => std::fs::write(path, text).map_err(|error| io_error("write", path, &error)),
+        Some(path) => write_file(path, text),
         None => print_data(text),
     }
 }

@@ -2,6 +2,7 @@
 
 mod test_runner;
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgAction, Args, ValueEnum};
@@ -11,7 +12,7 @@ use raftworks_harness::wrap;
 pub(crate) use test_runner::{TestArguments, test};
 
 use crate::input::io_error;
-use crate::output::{SUCCESS, print_data, status, warning};
+use crate::output::{Inputs, SUCCESS, print_data, status, warning, write_file};
 use crate::program::shell_quote;
 
 const PACKAGE_HELP: &str = "Directory of the lab's Raft package, or of an adapter";
@@ -153,7 +154,7 @@ fn fuzz_package(
     arguments: &mut FuzzArguments,
     on_description: impl Fn(&str),
 ) -> Result<u8, String> {
-    let program = build_program(package, &arguments.lab)?;
+    let program = build_program(package, &arguments.lab, None)?;
     let description = program.describe()?;
     on_description(&description.text);
 
@@ -165,7 +166,8 @@ fn fuzz_package(
 }
 
 pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
-    let program = build_program(&arguments.package, &arguments.lab)?;
+    let output = arguments.output.as_deref();
+    let program = build_program(&arguments.package, &arguments.lab, output)?;
 
     // `describe` checks the names in `--field`. A wrong name would otherwise show only when the
     // program runs.
@@ -173,17 +175,36 @@ pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
         program.describe()?;
     }
 
-    match &arguments.output {
-        Some(path) => {
-            std::fs::copy(program.path(), path).map_err(|error| io_error("write", path, &error))?;
-        }
+    match output {
+        Some(path) => copy_executable(program.path(), path)?,
         None => print_data(&format!("{}\n", program.path().display()))?,
     }
     Ok(SUCCESS)
 }
 
-fn build_program(directory: &Path, lab: &LabArguments) -> Result<Program, String> {
+fn copy_executable(from: &Path, to: &Path) -> Result<(), String> {
+    let read_error = |error| io_error("read", from, &error);
+    let permissions = from.metadata().map_err(read_error)?.permissions();
+    write_file(to, fs::read(from).map_err(read_error)?)?;
+
+    // A device keeps its own permissions.
+    if to.is_file() {
+        fs::set_permissions(to, permissions).map_err(|error| io_error("write", to, &error))?;
+    }
+    Ok(())
+}
+
+/// Builds the package in `directory`, unless `output` is one of its sources.
+fn build_program(
+    directory: &Path,
+    lab: &LabArguments,
+    output: Option<&Path>,
+) -> Result<Program, String> {
     with_package(directory, |package, on_compile| {
+        let sources = package
+            .directories()
+            .fold(Inputs::default(), Inputs::go_package);
+        sources.refuse("--output", output)?;
         package.build_program(&lab.options(), on_compile)
     })
 }

@@ -1,14 +1,19 @@
-//! The only functions that write to standard output and standard error.
+//! The only functions that write to standard output and standard error, and those for the files
+//! that options name.
 //!
 //! Scenarios, links and file names are untrusted, so all text is escaped here before it can
 //! reach a terminal.
 
 mod exit_code;
+mod file;
+mod inputs;
 
 use std::io;
 use std::io::{IsTerminal as _, Write};
 
 pub(crate) use exit_code::{ERROR, FAILURE, SUCCESS, exit_code, success_if};
+pub(crate) use file::write_file;
+pub(crate) use inputs::Inputs;
 use raftworks_fuzz::Verdict;
 use raftworks_view::markup::escape;
 use serde::Serialize;

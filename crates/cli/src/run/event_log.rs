@@ -19,17 +19,8 @@ pub(super) struct EventLog<'a> {
 }
 
 impl<'a> EventLog<'a> {
-    /// Creates the file, refusing to overwrite the scenario.
-    pub(super) fn create(
-        path: &'a Path,
-        scenario: Option<&Path>,
-        world: &ScenarioWorld,
-    ) -> Result<EventLog<'a>, String> {
-        if scenario.is_some_and(|scenario| is_same_file(path, scenario)) {
-            let path = path.display();
-            return Err(format!("refusing to overwrite the scenario file {path}"));
-        }
-
+    /// Creates or truncates the file.
+    pub(super) fn create(path: &'a Path, world: &ScenarioWorld) -> Result<EventLog<'a>, String> {
         let file = File::create(path).map_err(|error| io_error("write", path, &error))?;
         Ok(EventLog {
             path,
@@ -67,9 +58,4 @@ impl<'a> EventLog<'a> {
             .flush()
             .map_err(|error| io_error("write", self.path, &error))
     }
-}
-
-fn is_same_file(one: &Path, other: &Path) -> bool {
-    let canonical = |path: &Path| path.canonicalize().ok();
-    canonical(one).is_some() && canonical(one) == canonical(other)
 }

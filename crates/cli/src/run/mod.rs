@@ -36,7 +36,7 @@ use raftworks_view::scenarios::challenges;
 
 use crate::built_in;
 use crate::input::STANDARD_INPUT;
-use crate::output::{self, print, print_json, status, success_if};
+use crate::output::{self, Inputs, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
 use crate::run::event_log::EventLog;
 use crate::run::explain::Explanation;
@@ -79,6 +79,11 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
         print(&built_in::list())?;
         return Ok(output::SUCCESS);
     }
+
+    Inputs::default()
+        .file(arguments.played.file())
+        .program(&arguments.program.command)
+        .refuse("--events", arguments.events.as_deref())?;
 
     let mut result = run_scenario(arguments)?;
     let verdict = result.verdict();
@@ -199,11 +204,7 @@ impl<'a> Observers<'a> {
         program: Option<ProgramMonitor<'a>>,
     ) -> Result<Observers<'a>, String> {
         let log = match &arguments.events {
-            Some(path) => Some(EventLog::create(
-                path,
-                arguments.played.file(),
-                run.world(),
-            )?),
+            Some(path) => Some(EventLog::create(path, run.world())?),
             None => None,
         };
 

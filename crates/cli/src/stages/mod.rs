@@ -31,8 +31,7 @@ use raftworks_stages::trial::MAX_SEEDS;
 use raftworks_stages::{Replay, Report, ScenarioResult, Session, Stage};
 use serde::{Deserialize, Serialize};
 
-use crate::input::io_error;
-use crate::output;
+use crate::output::{self, Inputs};
 use crate::program::{output_dir, parse_timeout};
 
 /// Arguments of `raftworks test`.
@@ -140,6 +139,11 @@ pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
         return child::reply(&test_stage(arguments, stage, time_left));
     }
 
+    Inputs::default()
+        .file(arguments.file.as_deref())
+        .program(&arguments.command)
+        .refuse("--junit", arguments.junit.as_deref())?;
+
     let stages = match arguments.stages {
         Stages::One(stage) => vec![stage],
         Stages::All => Stage::ALL.to_vec(),
@@ -165,8 +169,7 @@ pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
     }
 
     if let Some(path) = &arguments.junit {
-        std::fs::write(path, junit::report(&reports))
-            .map_err(|error| io_error("write", path, &error))?;
+        output::write_file(path, junit::report(&reports))?;
     }
     conclude(arguments, &reports)
 }

@@ -163,6 +163,25 @@ mod quick {
 
     #[test]
     #[ignore = "needs Go"]
+    fn go_build_replaces_a_program_but_no_source() {
+        let lab = Lab::with_flaw("none");
+        for file in ["raft.go", "../go.mod", "../labrpc/labrpc.go"] {
+            let before = std::fs::read(lab.package.join(file)).expect("a file");
+            let refused = lab.expect(2, &format!("raftworks go build . -o {file}"));
+            assert!(refused.contains("is an input of this command"), "{refused}");
+            lab.expect(2, &format!("raftworks go fuzz . --json-lines {file}"));
+            assert_eq!(
+                std::fs::read(lab.package.join(file)).expect("a file"),
+                before
+            );
+        }
+
+        lab.write("my-raft", "an old program");
+        lab.expect(0, "raftworks go build . -o my-raft && ./my-raft describe");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn go_fuzz_json_resume_and_merge_end_with_the_same_line() {
         for (flaw, options, status, phrase) in [
             ("none", "--public-api", 0, " checks off"),

@@ -23,7 +23,8 @@ use super::experiment_output::{PrintableReport, ReportFormat, print_report};
 use super::experiment_runner::run_experiment;
 use crate::diagnostic::with_help;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
-use crate::input::{self, io_error};
+use crate::input;
+use crate::output::{Inputs, write_file};
 use crate::render::parse_svg_path;
 use crate::shell::this_command;
 
@@ -100,6 +101,10 @@ fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
 }
 
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
+    Inputs::default()
+        .file(arguments.file.as_deref())
+        .refuse("--output", arguments.output.as_deref())?;
+
     if let Some(preset) = arguments.preset {
         let seeds = arguments.seeds.map(SeedRange::range);
         let reproduction = Reproduction { preset, seeds };
@@ -171,7 +176,7 @@ fn print_and_draw(
 
     if let Some(path) = &arguments.output {
         let svg = chart(CHART_SIZE).to_svg(&this_command());
-        std::fs::write(path, svg).map_err(|error| io_error("write", path, &error))?;
+        write_file(path, svg)?;
     }
     Ok(exit_code)
 }
