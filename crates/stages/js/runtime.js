@@ -49,6 +49,8 @@
   let create, sourceLines, mayThrowNull;
   // The state of the current call. `failure` survives even if the code catches the exception.
   let input, node, effects, effectCount, prints, draws, failure;
+  // Whether the file's own statements are running, which precede a node's first handler.
+  let isTopLevel;
 
   // ---- The API
 
@@ -398,7 +400,10 @@
     if (input.server) {
       const { me, peers, timing, trace } = input.server;
       nodes[input.node] = node = { __proto__: null, trace };
+      isTopLevel = true;
       ({ 0: node.handlers, 1: node.read } = create(me, Object.freeze(peers), timing));
+      // The top-level code may have caught the exception of a failure.
+      isTopLevel = failure !== undefined;
     }
 
     // `abort` has discarded the node to free its memory.
@@ -440,7 +445,10 @@
     return text.length <= MAX_REPLY_CHARS ? text : '{"failure":{"type":"limit","limit":"output"}}';
   }
 
-  const replyWithFailure = (reason) => reply(member("failure", { __proto__: null, ...reason }));
+  function replyWithFailure(reason) {
+    const place = isTopLevel ? '"top_level":true,' : "";
+    return reply(member("failure", { __proto__: null, ...reason }) + place);
+  }
 
   function abort(limit) {
     if (limit === "memory") nodes = { __proto__: null };
@@ -452,6 +460,7 @@
     effects = "";
     effectCount = prints = draws = 0;
     failure = undefined;
+    isTopLevel = false;
     input = parse(json);
 
     try {

@@ -12,7 +12,8 @@
 //! `effects` lists the calls to `send`, `setTimer`, `save`, `apply`, `answer` and `log`. `state`
 //! also contains `log` if that has changed, and may contain `votes`, `matchIndex` and `nextIndex`.
 //! If the handler did not return, `failure` replaces `result` and `state`; see
-//! [`Crash`](crate::api::Crash).
+//! [`Crash`](crate::api::Crash). The JavaScript runtime adds `"top_level": true` if the file
+//! failed before `onStart` was called.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use cases::Outcome;
 use raftworks_stages::api::{CallError, Crash, EffectKind, Limit};
 use raftworks_stages::check::{MAX_CALLS, Problem};
-use raftworks_stages::explain::{SourceLanguage, call_panel};
+use raftworks_stages::explain::{Explanation, SourceLanguage, call_panel};
 use raftworks_stages::javascript::{
     Engine, EngineError, LoadError, MAX_SOURCE_BYTES, QuickJs, Script,
 };
@@ -107,6 +107,57 @@ fn exceptions_have_their_type_and_line() {
 #[test]
 fn runaway_code_is_stopped_at_its_limit() {
     check(cases::LIMITS);
+}
+
+#[test]
+fn a_failure_of_the_top_level_code_is_not_blamed_on_a_handler() {
+    for (code, at_top_level, in_handler) in [
+        (
+            "for (;;);",
+            "The top-level code did not finish on S1.",
+            "onStart did not return on S1.",
+        ),
+        (
+            "throw 1;",
+            "S1 threw an exception in the top-level code.",
+            "S1 threw an exception in onStart.",
+        ),
+        (
+            "new ArrayBuffer(1e9);",
+            "S1 ran out of memory in the top-level code.",
+            "S1 ran out of memory in onStart.",
+        ),
+        (
+            "const f = () => f(); f();",
+            "S1 overflowed its stack in the top-level code.",
+            "S1 overflowed its stack in onStart.",
+        ),
+        (
+            "for (;;) setTimer('election', 5);",
+            "S1 produced too much output in the top-level code.",
+            "S1 produced too much output in onStart.",
+        ),
+    ] {
+        let explain = |source: String| {
+            let source = cases::source(&source);
+            let replay = failure(Stage::Election, &source);
+            let language = SourceLanguage::JavaScript;
+            let explanation = Explanation::new(&replay, Some(&source), language).unwrap();
+            let title = explanation.call_panel(&replay, 0).unwrap().title;
+            (explanation, title.to_string())
+        };
+
+        let (explanation, title) = explain(format!("function onStart() {{}}\n{code}"));
+        assert_eq!(explanation.headline.to_string(), at_top_level);
+        assert!(!explanation.details.to_string().contains("onStart"));
+        assert_eq!(title, "S1 ran the top-level code at 0 ms");
+        assert_eq!(explanation.mark.unwrap().handler_lines, None);
+
+        let (explanation, title) = explain(format!("function onStart() {{ {code} }}"));
+        assert_eq!(explanation.headline.to_string(), in_handler);
+        assert_eq!(title, "S1 ran onStart at 0 ms");
+        assert_eq!(explanation.mark.unwrap().handler_lines, Some(2..=2));
+    }
 }
 
 #[test]

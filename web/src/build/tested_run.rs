@@ -120,12 +120,13 @@ impl TestedRun {
     }
 
     /// Returns the lines to mark for `call`: the line at fault if that is known, or else the
-    /// handler.
+    /// handler, if it ran.
     pub(super) fn mark(&self, call: &ShownCall) -> Option<Mark> {
         let failing = self.explanation().filter(|_| call.is_failure);
         let line = failing.and_then(|explanation| explanation.mark.as_ref()?.line);
         let lines = match line {
             Some(line) => line..=line,
+            None if self.replay.calls.get(call.panel.position)?.is_top_level => return None,
             None => handler_lines(&self.source, &call.panel.handler)?,
         };
         Some(Mark {

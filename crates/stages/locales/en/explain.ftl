@@ -162,6 +162,7 @@ notice-error = The tests could not run your code.
 ## The call panel
 
 panel-title = S{ $server } ran `{ $handler }` at { $time }
+panel-title-top-level = S{ $server } ran the top-level code at { $time }
 panel-request = Request
 panel-reply = Reply
 panel-peer = From
@@ -364,13 +365,18 @@ rule-send = `send` delivers one request to one server. The recipient is an eleme
 
 ## Calls without a valid result
 
-# Optional: $exception $handler $has_line $line $server
+phrase-top-level = the top-level code
+
+# Optional: $code $exception $handler $has_line $is_top_level $line $server
 exception =
     S{ $server } threw { $exception } { $has_line ->
         [true] on line { $line }.
-       *[other] in `{ $handler }`.
+       *[other] in { $code }.
     }
-    .details = `{ $handler }` did not finish.
+    .details = { $is_top_level ->
+        [true] The top-level code
+       *[other] `{ $handler }`
+    } did not finish.
     .step = It throws { $exception }.
     .mark = exception
     .question = Compare the error message with the arguments and the state before this call. Which name or value is not what your code expects?
@@ -433,12 +439,18 @@ unavailable = S{ $server } used `{ $name }`, which is not available.
     .mark = error
     .question = What should happen later, and which timer or reply marks that time?
 
-# Optional: $handler $millions $server
-endless-loop = `{ $handler }` did not return on S{ $server }.
+# Optional: $handler $is_top_level $millions $server
+endless-loop = { $is_top_level ->
+        [true] The top-level code did not finish
+       *[other] `{ $handler }` did not return
+    } on S{ $server }.
     .details = It was stopped after { $millions } million iterations or calls. Check its loops.
     .step = It does not return.
     .mark = endless loop
-    .question = Does every loop in this handler, and in the functions that it calls, change the value that its condition tests?
+    .question = Does every loop { $is_top_level ->
+        [true] at the top level of the file
+       *[other] in this handler
+    }, and in the functions that it calls, change the value that its condition tests?
 
 # Optional: $handler $server
 aborted = `{ $handler }` gave no result on S{ $server }.
@@ -447,22 +459,22 @@ aborted = `{ $handler }` gave no result on S{ $server }.
     .mark = no result
     .question = Does every loop and recursion in this handler end, and does it return without waiting or exiting?
 
-# Optional: $handler $limit $server
-out-of-memory = S{ $server } ran out of memory in `{ $handler }`.
+# Optional: $code $handler $limit $server
+out-of-memory = S{ $server } ran out of memory in { $code }.
     .details = All servers together may use { $limit } MiB. Check for an array or string that keeps growing.
     .step = It runs out of memory.
     .mark = out of memory
     .question = Does a loop add to the array that it is iterating over?
 
-# Optional: $handler $server
-stack-overflow = S{ $server } overflowed its stack in `{ $handler }`.
+# Optional: $code $handler $server
+stack-overflow = S{ $server } overflowed its stack in { $code }.
     .details = Its calls were nested too deeply. Check for functions that call themselves or each other.
     .step = It overflows its stack.
     .mark = stack overflow
     .question = Which function is called again before it has returned, and what should end that recursion?
 
-# Optional: $handler $server
-too-much-output = S{ $server } produced too much output in `{ $handler }`.
+# Optional: $code $handler $server
+too-much-output = S{ $server } produced too much output in { $code }.
     .details = One call used the API too often, or its messages and state were too large. Check its loops.
     .step = It exceeds the limit for one call.
     .mark = too much output

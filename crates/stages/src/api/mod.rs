@@ -45,6 +45,8 @@ pub struct Call {
     pub reply: Option<Reply>,
     /// The calls to our API, in order.
     pub effects: Vec<Effect>,
+    /// Whether the file's top-level code failed, so that the handler is not at fault.
+    pub is_top_level: bool,
 }
 
 /// The reason why a handler is called.

@@ -107,8 +107,8 @@ pub struct Mark {
     pub handler: String,
     /// The line that threw or called our API wrongly, if known. It may be outside the handler.
     pub line: Option<u32>,
-    /// The lines of the handler, if the source is known and defines it. Mark these if there is no
-    /// `line`.
+    /// The lines of the handler, if the source is known and defines it, and the top-level code did
+    /// not fail first. Mark these if there is no `line`.
     pub handler_lines: Option<RangeInclusive<u32>>,
 }
 

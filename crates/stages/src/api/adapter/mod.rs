@@ -313,6 +313,7 @@ impl HandlerNode {
             result: decoded.result,
             reply: decoded.reply,
             effects: decoded.effects,
+            is_top_level: decoded.is_top_level,
         })
     }
 

@@ -54,6 +54,8 @@ struct Envelope {
     #[serde(default)]
     state: Value,
     failure: Option<Crash>,
+    #[serde(default)]
+    top_level: bool,
 }
 
 impl Envelope {
@@ -95,6 +97,7 @@ pub(super) struct Decoded {
     pub(super) result: Value,
     pub(super) reply: Option<Reply>,
     pub(super) effects: Vec<Effect>,
+    pub(super) is_top_level: bool,
 }
 
 impl Decoded {
@@ -107,6 +110,7 @@ impl Decoded {
             result: Value::Null,
             reply: None,
             effects: Vec::new(),
+            is_top_level: false,
         }
     }
 }
@@ -170,6 +174,7 @@ pub(super) fn decode(
         result,
         reply,
         effects,
+        is_top_level: envelope.top_level,
     })
 }
 

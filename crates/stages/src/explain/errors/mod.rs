@@ -85,19 +85,39 @@ pub(super) fn describe(call: &Record, error: &CallError) -> Story {
                 call,
                 "endless-loop",
                 "rule-return",
+                is_top_level = call.is_top_level,
                 millions = MAX_STEPS / 1_000_000
             ),
             Limit::Memory => story!(
                 call,
                 "out-of-memory",
                 "rule-return",
+                code = failed_code(call),
                 limit = MAX_MEMORY_BYTES >> 20
             ),
-            Limit::Stack => story!(call, "stack-overflow", "rule-return"),
-            Limit::Output => {
-                story!(call, "too-much-output", "rule-return").marking(Target::Handler)
-            }
+            Limit::Stack => story!(
+                call,
+                "stack-overflow",
+                "rule-return",
+                code = failed_code(call)
+            ),
+            Limit::Output => story!(
+                call,
+                "too-much-output",
+                "rule-return",
+                code = failed_code(call)
+            )
+            .marking(Target::Handler),
         },
+    }
+}
+
+/// Names the code that was running when `call` failed.
+fn failed_code(call: &Record) -> String {
+    if call.is_top_level {
+        t!("phrase-top-level").to_owned()
+    } else {
+        format!("`{}`", call.handler())
     }
 }
 
@@ -123,6 +143,8 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         "exception",
         "rule-any-input",
         exception,
+        code = failed_code(call),
+        is_top_level = call.is_top_level,
         has_line,
         line
     );

@@ -106,7 +106,12 @@ impl CallPanel {
         let call = replay.calls.get(position)?;
         let server = call.server;
         let handler = call.trigger.handler();
-        let title = t!("panel-title", server, handler, time = millis(call.time));
+        let time = millis(call.time);
+        let title = if call.is_top_level {
+            t!("panel-title-top-level", server, time)
+        } else {
+            t!("panel-title", server, handler, time)
+        };
 
         let mut rows = argument_rows(call, language);
         rows.extend(effects_row(call));

@@ -253,9 +253,10 @@ impl Story {
 
 fn code_mark(history: &History<'_>, call: &Record, target: &Target, source: Option<&str>) -> Mark {
     let handler = history.language.name(&call.handler());
+    let handler_source = source.filter(|_| !call.is_top_level);
     Mark {
         line: marked_line(history, call, target, source),
-        handler_lines: source.and_then(|source| handler_lines(source, &handler)),
+        handler_lines: handler_source.and_then(|source| handler_lines(source, &handler)),
         handler,
     }
 }
