@@ -177,6 +177,8 @@ pub enum BuildCommand {
     OpenStage(u8),
     /// Tests the code in the editor.
     RunTests,
+    /// Asks for a file, which replaces the user's code.
+    OpenFile,
     /// Downloads the code in the editor.
     Download,
     /// Seeks to the next numbered step of a failure.
