@@ -30,8 +30,6 @@ import { errorPosition, markedLines, marks, setMarks } from "./editor/marks.js";
 import { difference, findDefinition } from "./editor/syntax.js";
 import { theme } from "./editor/theme.js";
 
-// The size of the largest file that can be dropped on the editor. The engine's limit is lower.
-const MAX_DROPPED_BYTES = 1 << 20;
 // The number of lines that stay visible above a mark or a function.
 const CONTEXT_LINES = 2;
 // The space above those lines.
@@ -46,7 +44,7 @@ let parked;
 
 // Creates an editor in `container`, which takes the focus when the user presses Escape.
 // `texts` is described by `Texts` in editor_texts.rs.
-// `onEdit(text)` is called synchronously for each of the user's edits.
+// `onEdit(text, isReplacement)` is called synchronously for each of the user's edits.
 export function createEditor(container, texts, onEdit, onRun) {
   return new Editor(container, texts, onEdit, onRun);
 }
@@ -83,7 +81,6 @@ class Editor {
 
     const { signal } = this.#listeners;
     root.addEventListener("keydown", (event) => this.#handleKey(event, onRun), { signal });
-    root.addEventListener("drop", (event) => this.#handleDrop(event), { signal, capture: true });
     letTabPass(this.#view);
     preventZoomOnFocus(signal);
     this.#resizes.observe(container);
@@ -126,7 +123,7 @@ class Editor {
   #apply(transactions) {
     this.#view.update(transactions);
     const isEdit = !this.#isUpdating && transactions.some((transaction) => transaction.docChanged);
-    if (isEdit) this.#onEdit(this.#view.state.doc.toString());
+    if (isEdit) this.#onEdit(this.#view.state.doc.toString(), transactions.some(pastesOverFile));
   }
 
   #park() {
@@ -241,24 +238,13 @@ class Editor {
     if (key === "Mod-Enter" && !event.repeat) onRun();
     if (key === "Escape" && !event.defaultPrevented) this.#container.focus();
   }
+}
 
-  // Opens a dropped JavaScript file. The playground opens other files, such as recordings.
-  async #handleDrop(event) {
-    const [file] = event.dataTransfer.files;
-    if (!file) return;
-    event.preventDefault();
-    if (!file.name.endsWith(".js") || this.#view.state.readOnly) return;
-    event.stopPropagation();
-
-    const text = file.size <= MAX_DROPPED_BYTES ? await file.text().catch(() => null) : null;
-    // While the file was being read, the editor may have been closed or switched to another text.
-    const { state } = this.#view;
-    if (this.#listeners.signal.aborted || state.readOnly) return;
-    if (text === null) return showMessage(this.#view, state.phrase("cannot open", file.name));
-
-    const changes = difference(state.doc, state.toText(text));
-    this.#view.dispatch({ changes, annotations: isolateHistory.of("full") });
-  }
+// Returns whether `transaction` pastes over most of the text, as after "select all".
+function pastesOverFile(transaction) {
+  let removed = 0;
+  transaction.changes.iterChangedRanges((from, to) => (removed += to - from));
+  return transaction.isUserEvent("input.paste") && removed > transaction.startState.doc.length / 2;
 }
 
 // Names a key press, by the rules of web/src/platform/keyboard.rs. An input method's has no name.
@@ -294,7 +280,11 @@ function extensions(readOnly) {
       inputmode: readOnly ? "none" : "text",
       tabindex: "0",
     })),
-    EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
+    EditorView.domEventHandlers({
+      beforeinput: typeOverSelection,
+      // The page opens a dropped file. CodeMirror would insert its text.
+      drop: (event) => event.dataTransfer.files.length > 0,
+    }),
     EditorView.domEventObservers({
       mousedown: (_, view) => view.setTabFocusMode(false),
       // Switching to another window does not count as leaving.

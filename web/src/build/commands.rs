@@ -19,10 +19,12 @@ pub(crate) fn commands() -> Vec<CommandItem> {
 
     let open = UiCommand::Ui(UiChange::SwitchTab(Tab::Build));
     let run = UiCommand::Build(BuildCommand::RunTests);
+    let open_file = UiCommand::Build(BuildCommand::OpenFile);
     let download = UiCommand::Build(BuildCommand::Download);
     let commands = [
         item(t!("tab-open"), t!("tab-open.also"), "", open),
         item(t!("tab-run"), "", run_key(), run),
+        item(t!("tab-open-file"), t!("tab-open-file.also"), "", open_file),
         item(t!("tab-download"), "", "", download),
     ];
 

@@ -145,6 +145,11 @@ pub(super) fn show_solution() {
 /// Replaces the user's file with the stage's starting file.
 pub(super) fn reset_file() {
     SavedFile::get().reset();
+    show_new_file();
+}
+
+/// Shows the user's file after it has been replaced, without the result of the old code.
+pub(super) fn show_new_file() {
     change(|state| {
         state.discard_own_result();
         state.pane = Pane::Code;

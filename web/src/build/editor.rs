@@ -171,13 +171,20 @@ fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
 /// An editor and the callbacks that it holds.
 struct Mounted {
     editor: Editor,
-    _on_edit: Closure<dyn Fn(String)>,
+    _on_edit: Closure<dyn Fn(String, bool)>,
     _on_run: Closure<dyn Fn()>,
 }
 
 impl Mounted {
     fn new(bundle: &Bundle, container: &Element, on_run: Rc<RefCell<Callback<()>>>) -> Mounted {
-        let on_edit = Closure::<dyn Fn(String)>::new(|text: String| SavedFile::get().edit(&text));
+        let on_edit = Closure::<dyn Fn(String, bool)>::new(|text: String, is_replacement| {
+            let file = SavedFile::get();
+            if is_replacement {
+                file.replace(&text, file.stage());
+            } else {
+                file.edit(&text);
+            }
+        });
         let on_run = Closure::<dyn Fn()>::new(move || {
             let on_run = on_run.borrow().clone();
             on_run.emit(());

@@ -59,7 +59,6 @@ fn phrases() -> Vec<(&'static str, &'static str)> {
         ("keys", t!("code-keys")),
         ("no function", t!("code-no-function")),
         ("no documentation", t!("code-no-documentation")),
-        ("cannot open", t!("code-cannot-open")),
         ("Completions", t!("code-completions")),
         ("Control character", t!("code-control-character")),
         ("Selection deleted", t!("code-selection-deleted")),

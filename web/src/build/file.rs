@@ -71,7 +71,7 @@ impl SavedFile {
     }
 
     /// Switches to `stage`. The code gets stubs for the handlers that it lacks, except that an
-    /// unedited starting file becomes that of `stage`.
+    /// unedited starting file becomes that of `stage`. Switching back without an edit undoes this.
     pub(super) fn select_stage(self, stage: Stage) {
         change(|store| store.select_stage(stage));
     }
@@ -79,6 +79,12 @@ impl SavedFile {
     /// Replaces the code and the stage. The current code is kept as an earlier version.
     pub(super) fn replace(self, source: &str, stage: Stage) {
         change(|store| store.replace(source, stage));
+    }
+
+    /// Replaces the code with the `source` of the file `name`, and keeps the current code as an
+    /// earlier version. Returns `false` if they are equal.
+    pub(super) fn open(self, name: &str, source: &str) -> bool {
+        change(|store| store.open_file(name, source))
     }
 
     /// Replaces the code with the stage's starting file.
@@ -170,9 +176,15 @@ pub(super) fn notices(file: SavedFile) -> Html {
 }
 
 fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
+    let undo = t!("file-replaced.undo");
     let (text, label, backup) = match displaced {
-        Displaced::Replaced(backup) => (t!("file-replaced"), t!("file-replaced.undo"), backup),
-        Displaced::Conflict(backup) => (t!("file-conflict"), t!("file-conflict.undo"), backup),
+        Displaced::Replaced(backup) => (t!("file-replaced").to_owned(), undo, backup),
+        Displaced::Opened(name, backup) => (t!("file-opened", name), undo, backup),
+        Displaced::Conflict(backup) => (
+            t!("file-conflict").to_owned(),
+            t!("file-conflict.undo"),
+            backup,
+        ),
     };
     let dismiss = |_: MouseEvent| change(Store::dismiss_displaced);
     html! {
@@ -238,8 +250,8 @@ fn open() -> Store<LocalStorage> {
     Store::open(LocalStorage, js_sys::Date::now)
 }
 
-fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
-    STORE.with_borrow_mut(act);
+fn change<R>(act: impl FnOnce(&mut Store<LocalStorage>) -> R) -> R {
+    let result = STORE.with_borrow_mut(act);
 
     let unsaved = STORE.with_borrow(|store| (!store.is_saved()).then(|| store.source()));
     protect_unsaved(unsaved.as_deref());
@@ -247,6 +259,7 @@ fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
     for subscriber in SUBSCRIBERS.with_borrow(Vec::clone) {
         subscriber.emit(());
     }
+    result
 }
 
 /// Guards code that exists only in memory against a reload and a crash.

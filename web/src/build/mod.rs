@@ -7,7 +7,7 @@
 //! - `view`: the layout, which contains `stage_menu`, `brief`, `editor` and `call_panel`.
 //! - `controller`: connects the `state` to the browser.
 //! - `tested_run`: the run of a result, and the call at each of its events.
-//! - `file`, `share`: the saved file, and links with code.
+//! - `file`, `open_file`, `share`: the saved file, files from the user's device, and links with code.
 //! - `runner`, `worker`, `sandbox`, `bundles`: run the tests in Web Workers.
 //! - `play`: opens Explore on the user's code.
 //! - `commands`: the tab's entries in the command palette and the help dialog.
@@ -20,6 +20,7 @@ mod controller;
 mod editor;
 mod editor_texts;
 mod file;
+mod open_file;
 mod play;
 mod runner;
 mod sandbox;
@@ -73,6 +74,7 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
             }
         }
         BuildCommand::RunTests => controller::run_tests(player),
+        BuildCommand::OpenFile => open_file::choose(player),
         BuildCommand::Download => file::download(&controller::code(&controller::state()).source),
         BuildCommand::NextStep => controller::seek_step(player, Direction::Forward),
         BuildCommand::PreviousStep => controller::seek_step(player, Direction::Backward),

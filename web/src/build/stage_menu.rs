@@ -4,10 +4,10 @@ use raftworks_stages::task::Task;
 use raftworks_stages::{Stage, t};
 use yew::prelude::*;
 
-use super::controller;
 use super::file::{self, SavedFile};
 use super::state::ReadOnly;
 use super::view::Frame;
+use super::{controller, open_file};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::{menu_with, on_choice};
 
@@ -16,6 +16,7 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
     let stage = frame.code.stage;
     let read_only = frame.state.read_only();
     let source = frame.code.source.clone();
+    let player = frame.ui.player.clone();
     let items = html! {
         <>
             { for Stage::ALL.map(|item| stage_item(item, item == stage)) }
@@ -27,6 +28,7 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
             if !matches!(read_only, Some(ReadOnly::Solution(_))) {
                 { item("show-solution", t!("tab-show-solution"), controller::show_solution) }
             }
+            { item("open-file", t!("tab-open-file"), move || open_file::choose(&player)) }
             { item("download", t!("tab-download"), move || file::download(&source)) }
             if read_only.is_none() {
                 { file::backup_items(SavedFile::get()) }

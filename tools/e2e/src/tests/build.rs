@@ -299,7 +299,16 @@ function onElectionTimeout() {
     comment_out(browser, "log[7]")?;
     browser.press(&["Ctrl+Enter"])?;
     wait_for_text(browser, HEADLINE, "onElectionTimeout did not return on S")?;
-    browser.wait_for("[data-variable=role] td:last-child:empty")
+    browser.wait_for("[data-variable=role] td:last-child:empty")?;
+
+    browser.press(&["Ctrl+End", "Enter"])?;
+    browser.type_text("for (;;);")?;
+    browser.press(&["Ctrl+Enter"])?;
+    wait_for_text(browser, HEADLINE, "The top-level code did not finish on S")?;
+    let is_unmarked = format!("return !{EDITOR}.querySelector('.cm-line.marked')");
+    browser
+        .wait("no handler to be marked", &is_unmarked)
+        .map(drop)
 }
 
 fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -321,7 +330,17 @@ fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the announcement",
         browser.run("return document.querySelector('.work').dataset.announce ?? null")?,
         json!(null),
-    )
+    )?;
+
+    // The clicks of a double click differ in their `detail`.
+    let click = r"
+        const event = new MouseEvent('click', { bubbles: true, detail: arguments[0] });
+        document.querySelector('.run-tests button').dispatchEvent(event);";
+    browser.run_with(click, &json!([1]))?;
+    browser.wait_for("[data-command=stop-tests]")?;
+    browser.run_with(click, &json!([2]))?;
+    browser.wait_for_render()?;
+    wait_for_text(browser, "[data-brief=progress] h1", "Testing seed")
 }
 
 fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {

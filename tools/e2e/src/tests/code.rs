@@ -17,6 +17,10 @@ pub(super) const TESTS: &[BrowserTest] = &[
     ),
     test("code_is_completed_and_documented", BUILD, completion),
     test("code_survives_a_reset_and_a_reload", BUILD, reset),
+    test("code_survives_a_file_that_replaces_it", BUILD, opened_files),
+    test("code_is_not_replaced_by_other_files", BUILD, other_files),
+    chromium_only(test("code_survives_a_paste_over_it", BUILD, pasted_file)),
+    test("code_survives_a_look_at_a_later_stage", BUILD, later_stage),
     test("code_from_a_link_leaves_the_own_file_alone", BUILD, link),
     chromium_only(test("code_marks_follow_edits", BUILD, marks)),
     chromium_only(test("code_follows_another_browser_tab", BUILD, two_tabs)),
@@ -86,6 +90,41 @@ fn reload(browser: &Browser<'_>) -> TestResult {
 
 fn storage(browser: &Browser<'_>) -> TestResult<Value> {
     browser.run("return { ...localStorage }")
+}
+
+fn choose_in_menu(browser: &Browser<'_>, item: &str) -> TestResult {
+    browser.click(".work [data-menu] summary")?;
+    browser.click(item)
+}
+
+fn saved_code(browser: &Browser<'_>) -> TestResult<String> {
+    let saved = browser.run(&format!("{PRELUDE} return saved"))?;
+    Ok(saved.as_str().unwrap_or_default().to_owned())
+}
+
+/// Drops a file on `target`, which is an expression that can use the [`PRELUDE`].
+fn drop_file(browser: &Browser<'_>, target: &str, name: &str, text: &str) -> TestResult {
+    let script = format!(
+        r"{PRELUDE}
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([arguments[1]], arguments[0]));
+        const event = new DragEvent('drop', {{ bubbles: true, cancelable: true, composed: true }});
+        Object.defineProperty(event, 'dataTransfer', {{ value: dataTransfer }});
+        {target}.dispatchEvent(event);"
+    );
+    browser.run_with(&script, &json!([name, text])).map(drop)
+}
+
+/// Makes the next file dialog, which WebDriver cannot operate, choose a file.
+fn answer_file_dialog(browser: &Browser<'_>, name: &str, text: &str) -> TestResult {
+    let script = r"
+        const chosen = new DataTransfer();
+        chosen.items.add(new File([arguments[1]], arguments[0]));
+        HTMLInputElement.prototype.click = function () {
+            this.files = chosen.files;
+            setTimeout(() => this.dispatchEvent(new Event('change')));
+        };";
+    browser.run_with(script, &json!([name, text])).map(drop)
 }
 
 fn other_keyboards(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -224,10 +263,7 @@ fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn reset(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let choose = |action: &str| {
-        browser.click(".work [data-menu] summary")?;
-        browser.click(&format!("[data-action={action}]"))
-    };
+    let choose = |action: &str| choose_in_menu(browser, &format!("[data-action={action}]"));
     let is_reset = "all('.cm-line').length && !(saved + text('.cm-line')).includes('// mine')";
 
     prepend(browser, "// mine")?;
@@ -250,6 +286,108 @@ fn reset(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect_first_line(browser, "1")?;
     choose("restore-file")?;
     expect_first_line(browser, "// newer")
+}
+
+fn opened_files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// older")?;
+    let older = saved_code(browser)?;
+    let expect_opened = |name: &str| {
+        expect_on_page(
+            browser,
+            &format!("Opened {name}. Your previous code is kept"),
+        )?;
+        expect_first_line(browser, "// older")
+    };
+    let undo = || {
+        browser.click("[data-action=undo-replace]")?;
+        expect_first_line(browser, "// newer")
+    };
+
+    prepend(browser, "// newer")?;
+    drop_file(browser, "all('.cm-content')[0]", "raft.js", &older)?;
+    expect_opened("raft.js")?;
+    reload(browser)?;
+    expect_first_line(browser, "// older")?;
+    choose_in_menu(browser, "[data-action=restore-file]")?;
+    expect_first_line(browser, "// newer")?;
+
+    choose_in_menu(browser, "[data-action=show-solution]")?;
+    browser.wait_for("[data-part=solution]")?;
+    drop_file(
+        browser,
+        "document.querySelector('.brief')",
+        "RAFT.JS.txt",
+        &older,
+    )?;
+    expect_opened("RAFT.JS.txt")?;
+    undo()?;
+
+    answer_file_dialog(browser, "<b>.js", &older)?;
+    choose_in_menu(browser, "[data-action=open-file]")?;
+    expect_opened("<b>.js")?;
+    undo()?;
+
+    answer_file_dialog(browser, "raft.txt", &older)?;
+    super::reachability::run_command(browser, "open file")?;
+    expect_opened("raft.txt")?;
+
+    drop_file(browser, "document.body", "raft.js", &older)?;
+    expect_on_page(browser, "raft.js has the same code as the editor.")
+}
+
+fn other_files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let editor = "all('.cm-content')[0]";
+    prepend(browser, "// mine")?;
+    let own = saved_code(browser)?;
+
+    drop_file(browser, editor, "big.js", &" ".repeat(1_000_001))?;
+    expect_on_page(browser, "big.js cannot be opened: it is larger than 1 MB.")?;
+    drop_file(browser, editor, "seven.js", "servers 7")?;
+    expect_on_page(
+        browser,
+        "it is a scenario, not JavaScript. Your code is unchanged.",
+    )?;
+
+    drop_file(browser, editor, "seven.raft", "servers 7")?;
+    expect(
+        browser,
+        "the scenario",
+        "raftworks.state().servers.length === 7",
+    )?;
+    check_eq("the code", saved_code(browser)?, own)
+}
+
+fn pasted_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// older")?;
+    let older = saved_code(browser)?;
+    prepend(browser, "// newer")?;
+
+    browser.press(&["Ctrl+a"])?;
+    let paste = format!(
+        r"{PRELUDE}
+        const clipboardData = new DataTransfer();
+        clipboardData.setData('text/plain', arguments[0]);
+        all('.cm-content')[0].dispatchEvent(new ClipboardEvent('paste', {{ clipboardData }}));"
+    );
+    browser.run_with(&paste, &json!([older]))?;
+    expect_on_page(browser, "Your previous code is kept")?;
+    check_eq("the code", saved_code(browser)?, older)?;
+
+    reload(browser)?;
+    choose_in_menu(browser, "[data-action=restore-file]")?;
+    expect_first_line(browser, "// newer")
+}
+
+fn later_stage(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// mine")?;
+    let own = saved_code(browser)?;
+
+    choose_in_menu(browser, "[data-stage='8']")?;
+    expect(browser, "the stubs", "saved.includes('onClientRead')")?;
+    reload(browser)?;
+    choose_in_menu(browser, "[data-stage='1']")?;
+    expect_on_page(browser, "stage 1 of 8")?;
+    check_eq("the code", saved_code(browser)?, own)
 }
 
 fn two_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {

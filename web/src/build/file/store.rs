@@ -4,14 +4,15 @@
 //!
 //! 1. Every edit is written before [`Store::edit`] returns. The file is plain text under a key of
 //!    its own, so damage to other values cannot affect it.
-//! 2. A change that discards most of the file writes a [`Backup`] first. Backups are never deleted.
+//! 2. A change that replaces the file, or discards most of it, writes a [`Backup`] first. Backups
+//!    are never deleted.
 //! 3. A tab writes only if the storage still holds the version that it last saw. Otherwise its own
 //!    text becomes a backup, and it continues with the stored one.
 //!
 //! For example, if the storage is full when the user resets the file, the backup cannot be written.
 //! The stored file then stays as it is, and [`Store::is_saved`] returns `false`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use raftworks_stages::task::{with_missing_stubs, with_todos};
@@ -24,6 +25,7 @@ const FILE_KEY: &str = "raftworks-build-file";
 const STAGE_KEY: &str = "raftworks-build-stage";
 const PASSED_KEY: &str = "raftworks-build-passed";
 const FAILURE_KEY: &str = "raftworks-build-failure";
+const VISITS_KEY: &str = "raftworks-build-visits";
 
 /// The number of lines that an edit can remove without causing a backup, however short the file is.
 const FEW_LINES: usize = 5;
@@ -50,9 +52,14 @@ pub(super) struct Backup {
 pub(super) enum Displaced {
     /// The user replaced the file.
     Replaced(Backup),
+    /// The user opened the file with this name.
+    Opened(String, Backup),
     /// Another tab had saved a newer version.
     Conflict(Backup),
 }
+
+/// The text that the file has in each stage that the user has visited since their last edit.
+type Visits = BTreeMap<Stage, String>;
 
 /// One browser tab's view of the file.
 pub(super) struct Store<S> {
@@ -70,6 +77,8 @@ pub(super) struct Store<S> {
     /// Backups that must be written before the file.
     unsaved_backups: Vec<Backup>,
     displaced: Option<Displaced>,
+    /// This tab's copy of the stored visits, for when the storage is full or disabled.
+    visits: Visits,
 }
 
 impl<S: Storage> Store<S> {
@@ -86,6 +95,7 @@ impl<S: Storage> Store<S> {
             backups: Vec::new(),
             unsaved_backups: Vec::new(),
             displaced: None,
+            visits: Visits::new(),
         };
         store.refresh();
         store
@@ -151,7 +161,7 @@ impl<S: Storage> Store<S> {
 
         // A conflict happens while the user is typing, so its notice must outlast the next key.
         self.displaced
-            .take_if(|displaced| matches!(displaced, Displaced::Replaced(_)));
+            .take_if(|displaced| !matches!(displaced, Displaced::Conflict(_)));
         self.text = Some(text.into());
         self.synchronize();
     }
@@ -167,16 +177,45 @@ impl<S: Storage> Store<S> {
         self.set_stage(stage);
     }
 
+    /// Replaces the file with the `source` of the file `name`, and keeps whatever it was as a backup.
+    /// Returns `false` if they are equal.
+    pub(super) fn open_file(&mut self, name: &str, source: &str) -> bool {
+        self.refresh();
+        if *self.source() == *source {
+            return false;
+        }
+
+        let backup = self.to_backup();
+        self.queue(backup.clone());
+        self.displaced = Some(Displaced::Opened(name.to_owned(), backup));
+        self.text = Some(source.into());
+        self.synchronize();
+        true
+    }
+
     /// Switches to `stage`. The user's code stays, and gets stubs for the handlers that it lacks.
     /// A later stage that is not passed yet also marks the functions to change.
+    ///
+    /// Until the next edit, returning to a stage restores the text that the file had there.
     pub(super) fn select_stage(&mut self, stage: Stage) {
         self.refresh();
+        let Some(text) = self.text.clone() else {
+            return self.set_stage(stage);
+        };
 
-        if let Some(text) = &self.text {
-            self.text = Some(self.adapt_to_stage(text, stage));
+        // The nearest visit below `stage` has no stubs of later stages.
+        let mut visits = self.take_visits(&text);
+        let nearest = visits.range(..=stage).next_back();
+        if let Some((&from, source)) = nearest.or(visits.first_key_value()) {
+            let adapted = self.adapt_to_stage(source, from, stage);
+            self.text = Some(adapted.as_str().into());
+            visits.insert(stage, adapted);
         }
+
         self.synchronize();
         self.set_stage(stage);
+        self.write(VISITS_KEY, &visits);
+        self.visits = visits;
     }
 
     pub(super) fn record_pass(&mut self, stage: Stage) {
@@ -193,13 +232,26 @@ impl<S: Storage> Store<S> {
         self.write(FAILURE_KEY, &self.last_failure);
     }
 
-    fn adapt_to_stage(&self, text: &str, stage: Stage) -> Rc<str> {
-        if is_starting_file(text) {
-            stage.starting_file().into()
-        } else if stage > self.stage && !self.has_passed(stage) {
-            with_missing_stubs(&with_todos(text, stage), stage).into()
+    /// Returns the visits that led to `text`, which is the file. They include the current stage.
+    fn take_visits(&mut self, text: &str) -> Visits {
+        let stored = self.read(VISITS_KEY).unwrap_or_default();
+        for visits in [stored, std::mem::take(&mut self.visits)] {
+            if visits.get(&self.stage).is_some_and(|known| known == text) {
+                return visits;
+            }
+        }
+        Visits::from([(self.stage, text.to_owned())])
+    }
+
+    fn adapt_to_stage(&self, text: &str, from: Stage, stage: Stage) -> String {
+        if stage == from {
+            text.to_owned()
+        } else if is_starting_file(text) {
+            stage.starting_file().to_owned()
+        } else if stage > from && !self.has_passed(stage) {
+            with_missing_stubs(&with_todos(text, stage), stage)
         } else {
-            with_missing_stubs(text, stage).into()
+            with_missing_stubs(text, stage)
         }
     }
 
@@ -271,10 +323,14 @@ impl<S: Storage> Store<S> {
             return None;
         }
 
+        self.queue(backup.clone());
+        Some(backup)
+    }
+
+    fn queue(&mut self, backup: Backup) {
         self.unsaved_backups
             .retain(|other| other.source != backup.source);
-        self.unsaved_backups.push(backup.clone());
-        Some(backup)
+        self.unsaved_backups.push(backup);
     }
 
     fn write_backups(&mut self) {
@@ -448,6 +504,79 @@ mod tests {
     }
 
     #[test]
+    fn returning_to_a_stage_restores_the_file_as_it_was() {
+        let own = format!("{}// mine", Stage::Replication.solution());
+        for (other, is_full) in Stage::ALL
+            .into_iter()
+            .flat_map(|it| [(it, false), (it, true)])
+        {
+            let browser = Browser::default();
+            let mut tab = browser.open_tab();
+            tab.select_stage(Stage::Replication);
+            tab.edit(&own);
+            browser.is_full.set(is_full);
+
+            tab.select_stage(Stage::Reads);
+            assert!(tab.source().contains("function onClientRead("));
+            tab.select_stage(other);
+            if !is_full {
+                tab = browser.open_tab();
+            }
+            tab.select_stage(Stage::Replication);
+            assert_eq!(*tab.source(), own, "by way of stage {other}");
+            assert_eq!(*browser.open_tab().source(), own);
+        }
+    }
+
+    #[test]
+    fn a_look_at_a_later_stage_leaves_nothing_in_the_next_one() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        let own = format!("{}// mine", Stage::Election.solution());
+        tab.edit(&own);
+        tab.select_stage(Stage::Reads);
+        tab.select_stage(Stage::Heartbeats);
+
+        let source = tab.source();
+        assert!(source.contains("in stage 2.") && source.contains("function onAppendEntries("));
+        assert!(!source.contains("in stage 8.") && !source.contains("onClientRead"));
+    }
+
+    #[test]
+    fn an_edit_in_a_later_stage_survives_the_way_back() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.edit(&code("a"));
+        tab.select_stage(Stage::Reads);
+        let edited = format!("{}// later", tab.source());
+        tab.edit(&edited);
+        tab.select_stage(Stage::Election);
+        assert_eq!(*browser.open_tab().source(), edited);
+    }
+
+    #[test]
+    fn an_opened_file_always_leaves_a_backup_and_a_notice() {
+        let older = Stage::Repair.starting_file();
+        let one_line_more = format!("{older}// newer");
+        for newer in [&one_line_more, Stage::Reads.starting_file()] {
+            let browser = Browser::default();
+            let mut tab = browser.open_tab();
+            tab.edit(newer);
+            assert!(!tab.open_file("raft.js", newer));
+            assert_eq!((tab.displaced(), tab.backups().count()), (None, 0));
+
+            assert!(tab.open_file("raft.js", older));
+            assert!(matches!(
+                tab.displaced(),
+                Some(Displaced::Opened(name, backup)) if name == "raft.js" && backup.source == newer
+            ));
+            let reloaded = browser.open_tab();
+            assert_eq!(&*reloaded.source(), older);
+            assert_eq!(backups(&reloaded), [newer]);
+        }
+    }
+
+    #[test]
     fn every_replaced_version_survives_a_reload() {
         let browser = Browser::default();
         let mut tab = browser.open_tab();
@@ -555,7 +684,13 @@ mod tests {
         let browser = &Browser::default();
         browser.open_tab().edit("mine");
         for damage in ["", "9", "[0]", "{\"source\":\"cut o"] {
-            for key in [STAGE_KEY, PASSED_KEY, FAILURE_KEY, &backup_key(0)] {
+            for key in [
+                STAGE_KEY,
+                PASSED_KEY,
+                FAILURE_KEY,
+                VISITS_KEY,
+                &backup_key(0),
+            ] {
                 browser.set(key, damage);
             }
             let mut tab = browser.open_tab();
@@ -570,24 +705,28 @@ mod tests {
     enum Action {
         AppendLine,
         Replace,
-        SelectStage,
+        OpenFile,
+        SelectStage(Stage),
         Refresh,
         Reload,
         ToggleFullStorage,
     }
 
     impl Action {
-        const TOTAL_WEIGHT: u8 = 8;
+        const TOTAL_WEIGHT: u8 = 11;
 
         /// Appending has three times the weight of each other action, so there are lines to lose.
         fn from_draw(draw: u8) -> Action {
             match draw {
                 0..=2 => Action::AppendLine,
                 3 => Action::Replace,
-                4 => Action::SelectStage,
+                4 => Action::SelectStage(Stage::Heartbeats),
                 5 => Action::Refresh,
                 6 => Action::Reload,
                 7 => Action::ToggleFullStorage,
+                8 => Action::OpenFile,
+                9 => Action::SelectStage(Stage::Election),
+                10 => Action::SelectStage(Stage::Reads),
                 _ => unreachable!("draws are below the total weight"),
             }
         }
@@ -612,7 +751,8 @@ mod tests {
                         saved.extend(tab.is_saved().then_some(line));
                     }
                     Action::Replace => tab.replace("// other", Stage::Election),
-                    Action::SelectStage => tab.select_stage(Stage::Heartbeats),
+                    Action::OpenFile => _ = tab.open_file("raft.js", "// opened"),
+                    Action::SelectStage(stage) => tab.select_stage(stage),
                     Action::Refresh => tab.refresh(),
                     Action::Reload => *tab = browser.open_tab(),
                     Action::ToggleFullStorage => browser.is_full.set(!browser.is_full.get()),

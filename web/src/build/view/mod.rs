@@ -19,7 +19,7 @@ use super::share::SharedNotice;
 use super::state::{Brief, Outcome, Pane, ReadOnly, State};
 use super::tested_run::TestedRun;
 use super::text::rich;
-use super::{brief, call_panel, stage_menu};
+use super::{brief, call_panel, open_file, stage_menu};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::{UiContext, use_player, use_style_sheet};
@@ -31,6 +31,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     let player = &ui.player;
     let state = use_build_state();
     super::use_run_and_url(ui, &state);
+    open_file::use_drop(player);
     let position = use_player(player, Position::new);
     let frame = Frame::new(ui, &state, &position);
     use_selection_reset(ui, controller::run_id(&state), position.moment);
@@ -180,11 +181,17 @@ fn pane_switch(shown: Pane) -> Html {
 /// Renders Run tests, which becomes Stop tests and keeps the focus.
 fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
     let is_testing = frame.state.test().is_some();
-    let (name, label, onclick) = if is_testing {
-        let stop = Callback::from(|_: MouseEvent| change(State::stop_test));
+    let (name, label, act) = if is_testing {
+        let stop = Callback::from(|()| change(State::stop_test));
         ("stop-tests", t!("tab-stop"), stop)
     } else {
-        ("run-tests", t!("tab-run"), on_run.reform(|_| ()))
+        ("run-tests", t!("tab-run"), on_run.clone())
+    };
+    let onclick = move |event: MouseEvent| {
+        // The second click of a double click would undo the first. `detail` counts the clicks.
+        if event.detail() <= 1 {
+            act.emit(());
+        }
     };
 
     // This button must not compete with the brief's filled button for the next stage.
