@@ -6,6 +6,7 @@ const PLAYGROUND = new URL("../", import.meta.url);
 // The playground writes these keys.
 const CHAPTER_KEY = "raftworks-chapter";
 const FINISHED_PREFIX = "raftworks-finished-";
+const STEP_PREFIX = "raftworks-step-";
 const SOLVED_PREFIX = `${FINISHED_PREFIX}challenge-`;
 
 function element(tag, ...children) {
@@ -113,8 +114,11 @@ function offerToResume(chapter, number) {
   const card = document.getElementById("resume");
   const verb = chapter.matches(".finished") ? "Return to" : "Continue with";
   const texts = chapter.cloneNode(true).querySelectorAll("b, span");
-  card.replaceChildren(element("small", `${verb} chapter ${number}`), ...texts);
-  card.href = chapter.href;
+  const { name, fragment } = chapter.parentElement.dataset;
+  const step = Number(load(STEP_PREFIX + name));
+  const place = step > 1 ? `chapter ${number}, step ${step}` : `chapter ${number}`;
+  card.replaceChildren(element("small", `${verb} ${place}`), ...texts);
+  card.href = step > 1 ? new URL(`#${fragment}&step=${step}`, PLAYGROUND) : chapter.href;
 }
 
 markIdentifiers(document.querySelector("main"));

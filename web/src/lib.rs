@@ -16,6 +16,7 @@
 //! - `panels`: events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
 //! - `player`: the current run and its playback.
+//! - `progress`: the chapters and challenges that the user has finished.
 //! - `platform`: browser APIs.
 
 #![cfg_attr(
@@ -33,6 +34,7 @@ mod labs;
 mod panels;
 pub mod platform;
 pub mod player;
+mod progress;
 mod recording;
 pub mod tabs;
 

@@ -31,6 +31,8 @@ mod playback;
 #[cfg(target_arch = "wasm32")]
 mod presentation;
 #[cfg(target_arch = "wasm32")]
+mod progress;
+#[cfg(target_arch = "wasm32")]
 mod rewind;
 #[cfg(target_arch = "wasm32")]
 mod routes;

@@ -7,6 +7,12 @@ use crate::support::{Device, Page};
 const MOVES: &str = "[data-part=moves]";
 /// The most moves and presses of Run that a solution may take.
 const MAX_ACTIONS: usize = 15;
+/// Screen time after which the URL has followed a move.
+const URL_DELAY_MS: u32 = 1_000;
+
+const SPLIT_VOTE: &str = "#v=2&scenario=challenge-split-vote";
+/// The keys that start three elections, and so solve [`SPLIT_VOTE`].
+const WINNING_KEYS: &str = "2t3t4t";
 
 #[wasm_bindgen_test]
 async fn figure_8_takes_at_most_fifteen_actions() {
@@ -88,6 +94,61 @@ async fn watching_the_solution_does_not_solve_the_challenge() {
     assert!(page.text(MOVES).starts_with("0 moves"));
 }
 
+/// Returns the fragment of a split vote after `keys`, in another browser.
+async fn link_of_someone_else(keys: &str) -> String {
+    let page = Page::open(SPLIT_VOTE).await;
+    page.type_text(keys).await;
+    if keys == WINNING_KEYS {
+        run_until(&page, || page.shows("Solved")).await;
+    }
+    let link = page.api("link()").await;
+    format!("#{}", link.as_str().unwrap().split_once('#').unwrap().1)
+}
+
+#[wasm_bindgen_test]
+async fn someone_elses_moves_win_no_challenge() {
+    let won = link_of_someone_else(WINNING_KEYS).await;
+    let almost_won = link_of_someone_else("2t3t").await;
+
+    // The user's own attempt starts with the same move.
+    let page = Page::open(SPLIT_VOTE).await;
+    page.type_text("2t").await;
+    page.navigate(&won).await;
+    page.wait_for_text("Solved").await;
+    page.reload().await;
+    page.wait_for_text("Solved").await;
+    page.type_text("uU").await;
+    assert!(!is_stored_as_solved(&page, "split-vote"));
+
+    page.navigate(&almost_won).await;
+    page.type_text("4t").await;
+    run_until(&page, || page.shows("Solved")).await;
+    assert!(!is_stored_as_solved(&page, "split-vote"));
+
+    page.click("Start over").await;
+    page.type_text(WINNING_KEYS).await;
+    run_until(&page, || page.shows("Solved")).await;
+    assert!(is_stored_as_solved(&page, "split-vote"));
+}
+
+#[wasm_bindgen_test]
+async fn own_moves_win_across_a_reload_and_back() {
+    let page = Page::open(SPLIT_VOTE).await;
+    page.type_text("2t").await;
+    page.advance(URL_DELAY_MS).await;
+    page.reload().await;
+
+    page.type_text("3t4t").await;
+    page.advance(URL_DELAY_MS).await;
+    page.navigate("#v=2&scenario=challenge-stale-read").await;
+    page.back().await;
+    assert!(page.text(MOVES).starts_with("3 moves"));
+    assert!(!is_stored_as_solved(&page, "split-vote"));
+
+    run_until(&page, || page.shows("Solved")).await;
+    assert!(is_stored_as_solved(&page, "split-vote"));
+}
+
 fn is_stored_as_solved(page: &Page, name: &str) -> bool {
     page.eval(&format!(
         "localStorage.getItem('raftworks-finished-challenge-{name}')"
@@ -123,6 +184,8 @@ async fn an_embedded_challenge_takes_clicks_and_keys() {
     page.press("t").await;
     assert!(page.text(MOVES).starts_with("2 moves"));
     run_until(&page, || page.shows("Solved")).await;
+    let moves = page.eval("localStorage.getItem('raftworks-moves-challenge-two-leaders')");
+    assert!(moves.is_null() && !is_stored_as_solved(&page, "two-leaders"));
 }
 
 #[wasm_bindgen_test]

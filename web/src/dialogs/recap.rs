@@ -2,21 +2,14 @@
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::scenarios::{self, chapter_file, recap};
+use raftworks_view::scenarios::{chapter_file, recap};
 use raftworks_view::t;
 use yew::prelude::*;
 
 use super::close_and_run;
 use crate::components::UiContext;
 use crate::components::caption::with_identifiers;
-use crate::player::Playback;
-
-/// Returns whether the last step of the last chapter is on screen.
-fn is_at_end_of_course(ui: &UiContext) -> bool {
-    let chapter = ui.player.scenario_key().and_then(scenarios::chapter);
-    let position = ui.player.read(Playback::step_position);
-    chapter == Some(scenarios::chapter_count()) && Some(position.number) == position.count
-}
+use crate::progress;
 
 /// Renders the recap.
 pub(super) fn recap(ui: &UiContext) -> Html {
@@ -25,7 +18,7 @@ pub(super) fn recap(ui: &UiContext) -> Html {
 
     html! {
         <div class="recap" data-part="recap">
-            if is_at_end_of_course(ui) {
+            if progress::is_course_finished() {
                 <p data-part="course-complete"><b>{ t!("recap-complete") }</b></p>
             }
             <p>{ t!("recap-introduction") }</p>

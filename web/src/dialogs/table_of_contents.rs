@@ -11,7 +11,7 @@ use super::close_and_run;
 use crate::components::UiContext;
 use crate::components::caption::with_identifiers;
 use crate::components::icons::{Icon, icon};
-use crate::platform;
+use crate::progress;
 
 /// Lists every built-in scenario as a button that opens it.
 #[component]
@@ -53,7 +53,7 @@ fn section(ui: &UiContext, category: ScenarioCategory) -> Html {
 fn entry(ui: &UiContext, file: &'static ScenarioFile) -> Html {
     let onclick = close_and_run(ui, UiCommand::OpenScenario(file.key));
     let current = (ui.player.scenario_key() == Some(file.key)).then_some("true");
-    let is_finished = platform::load(&platform::finished_key(file.key)).is_some();
+    let is_finished = progress::is_finished(file.key);
 
     html! {
         <li key={file.key}>

@@ -15,6 +15,7 @@ use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, text_button, use_player};
 use crate::platform::{self, label_id};
 use crate::player::Playback;
+use crate::progress;
 
 /// Renders the challenge that the player shows.
 pub(crate) fn render(ui: &UiContext) -> Html {
@@ -40,9 +41,10 @@ fn Challenge(ui: &UiContext) -> Html {
     };
 
     let outcome = view.as_ref().map(|view| view.outcome);
+    let handle = player.clone();
     use_effect_with(outcome, move |outcome| {
         if let (Some(key), Some(Outcome::Solved)) = (key, outcome) {
-            platform::store(&platform::finished_key(key), "1");
+            handle.with(|run, _| progress::record_win(key, run));
         }
     });
 

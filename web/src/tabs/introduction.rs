@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use raftworks_sim::{Action, ServerId};
-use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::figure::crash_or_restart;
 use raftworks_view::explain::narration::{spoken_status, status_text};
 use raftworks_view::scenarios::chapter;
@@ -12,13 +11,13 @@ use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::learn::{open_introduction, saved_chapter};
+use super::learn::{open_introduction, resume_course};
 use crate::components::caption::{emphasized, notices};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::figure_controls::{experiment, perform_experiment, play_button};
 use crate::components::{UiContext, text_button, use_player, use_view_model};
-use crate::platform;
 use crate::player::{Player, UpdateRate};
+use crate::{platform, progress};
 
 /// Crashes or restarts `server`. If that is what the story suggests next, the story continues.
 pub(crate) fn tap(player: &Player, server: ServerId) {
@@ -123,9 +122,11 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
     };
     let second_crash = |player: &Player| perform(player, introduction::second_crash());
 
-    let saved = saved_chapter();
+    let saved = progress::saved_chapter();
     let course = match chapter(saved.key) {
-        Some(number @ 2..) => t!("player-continue-course", chapter = number),
+        Some(number) if number > 1 || progress::saved_step(saved.key) > 1 => {
+            t!("player-continue-course", chapter = number)
+        }
         _ => t!("player-start-course").to_owned(),
     };
 
@@ -170,7 +171,7 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
                         </a>
                     },
                 } }
-                { ui.plain_button("start-course", &course, UiCommand::OpenScenario(saved.key)) }
+                { text_button("plain", "start-course", &course, on_click(resume_course)) }
                 <a class="plain" href={platform::CONTENTS_URL}>{ t!("player-contents") }</a>
             </div>
         </div>

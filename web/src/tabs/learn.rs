@@ -17,15 +17,8 @@ use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::step_controls::focus_next_button;
 use crate::components::{UiContext, use_player};
-use crate::platform;
-use crate::platform::CHAPTER_KEY;
 use crate::player::{Playback, Player};
-
-/// Returns the chapter that the user last reached, or the first one.
-pub fn saved_chapter() -> &'static ScenarioFile {
-    let saved = platform::load(CHAPTER_KEY).and_then(|key| chapter(&key));
-    saved.and_then(chapter_file).unwrap_or(&scenarios::LIST[0])
-}
+use crate::{platform, progress};
 
 /// Shows the first screen. Its cluster runs unless the user prefers reduced motion.
 pub fn open_introduction(player: &Player) {
@@ -40,6 +33,20 @@ pub fn open(player: &Player, key: &str) {
     player.open_scenario(key);
     player.update(|playback| playback.prompts.is_interactive = chapter(key).is_some());
     start_playback(player);
+}
+
+/// Opens the chapter and the step at which the user left the course.
+pub fn resume_course(player: &Player) {
+    let key = progress::saved_chapter().key;
+    open(player, key);
+    let step = progress::saved_step(key) as u64;
+    player.update(|playback| playback.seek_step_number(step));
+}
+
+/// Goes to the step that a link names. Reading on from there leaves the place in the course alone.
+pub fn look_up_step(player: &Player, step: u64) {
+    progress::record_lookup(player.scenario_key().unwrap_or_default());
+    player.update(|playback| playback.seek_step_number(step));
 }
 
 /// Starts the current run. A chapter waits at its first caption, and any other run plays unless the
@@ -58,9 +65,12 @@ pub fn start_playback(player: &Player) {
 /// Advances to the next step or chapter. Returns `false` at the end of the course.
 pub fn next(player: &Player) -> bool {
     let Some(number) = current_chapter(player) else {
-        open(player, saved_chapter().key);
+        resume_course(player);
         return true;
     };
+
+    // A quick series of presses can leave a step before it has been rendered.
+    save_progress(player.with(|run, _| course_state(player, run)));
 
     let has_advanced = player.update(Playback::next_step);
     if has_advanced {
@@ -128,6 +138,8 @@ struct CourseState {
     chapter: Option<usize>,
     /// The number of the current step.
     step: usize,
+    /// Whether that step has been played, and the chapter's script is still in charge.
+    is_at_caption: bool,
     /// Whether the chapter's last caption is on screen.
     is_finished: bool,
     /// Whether the user has taken over, which ends the chapter's narration.
@@ -137,32 +149,22 @@ struct CourseState {
 fn course_state(player: &Player, run: &Run) -> CourseState {
     let position = player.read(Playback::step_position);
     let takeover = takeover(run);
-    let is_last =
-        Some(position.number) == position.count && !player.read(Playback::is_between_steps);
+    let is_at_caption = takeover.is_none() && !player.read(Playback::is_between_steps);
     CourseState {
         chapter: current_chapter(player),
         step: position.number,
-        is_finished: is_last && takeover.is_none(),
+        is_at_caption,
+        is_finished: is_at_caption && Some(position.number) == position.count,
         is_taken_over: takeover.is_some_and(|moment| moment < run.moment()),
     }
 }
 
-/// Records the chapter with which a returning user resumes, and whether this one is finished.
 fn save_progress(state: CourseState) {
-    let Some(number) = state.chapter else {
-        return;
-    };
-    let Some(current) = chapter_file(number) else {
-        return;
-    };
-
-    let resume_with = if state.is_finished {
-        platform::store(&platform::finished_key(current.key), "1");
-        chapter_file(number + 1).unwrap_or(current)
-    } else {
-        current
-    };
-    platform::store(CHAPTER_KEY, resume_with.key);
+    if let Some(number) = state.chapter
+        && state.is_at_caption
+    {
+        progress::record_step(number, state.step, state.is_finished);
+    }
 }
 
 /// The first screen, or the chapter's caption with its prompts.

@@ -10,6 +10,7 @@ use crate::server::{SUB_FOLDER, TestServer};
 pub(super) const TESTS: &[BrowserTest] = &[
     test("contents_search_ranks_the_best_first", START, ranking),
     test("contents_and_playground_link_each_other", START, round_trip),
+    test("contents_continue_the_course_at_its_step", START, resume),
     test(
         "explore_keeps_its_run_across_the_sites_pages",
         "index.html#v=2&text=servers+7",
@@ -48,19 +49,13 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let step = browser.run(find_last_step)?;
     let (url, text) = (&step[0], &step[1]);
     browser.run(&format!("location = '../' + {url}"))?;
-    let is_shown = format!(
-        r"
-        return (
-            document.body?.innerText.includes({text}) &&
-            !!localStorage['raftworks-finished-earlier-terms']
-        );"
-    );
+    let is_shown = format!("return document.body?.innerText.includes({text})");
     browser.wait("the end of chapter 7", &is_shown)?;
 
     browser.click(".breadcrumb > a")?;
-    let progress =
-        "return /Continue with chapter 8.*finished 1 of 11/s.test(document.body?.innerText)";
-    browser.wait("the progress", progress)?;
+    let has_none =
+        "return /Start the course.*11 chapters, one step/s.test(document.body?.innerText)";
+    browser.wait("the contents without progress", has_none)?;
 
     browser.click(".search input")?;
     browser.type_text("odd")?;
@@ -86,6 +81,22 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(&["Enter"])?;
     let is_open = "return document.title.includes('lastApplied')";
     browser.wait("the answer", is_open).map(drop)
+}
+
+fn resume(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let is_at_step_2 = "return document.querySelector('[data-part=step]')?.innerText[0] === '2'";
+    browser.run("localStorage.setItem('raftworks-finished-consensus', '1')")?;
+    browser.navigate(&server.url(&format!("{SUB_FOLDER}learn/")))?;
+    browser.click("main a[href*=log-conflicts]")?;
+    browser.click("[data-command=next-step]")?;
+    let is_saved = "return localStorage['raftworks-step-log-conflicts'] === '2'";
+    browser.wait("the second step", is_saved)?;
+
+    browser.click(".breadcrumb > a")?;
+    let progress = "return /Continue with chapter 5, step 2.*finished 1 of 11/s.test(document.body?.innerText)";
+    browser.wait("the progress", progress)?;
+    browser.click("#resume")?;
+    browser.wait("the same step", is_at_step_2).map(drop)
 }
 
 fn kept_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
