@@ -187,9 +187,17 @@ impl Player {
     /// [Performs](Playback::act) the actions of one command. A live cluster first computes their
     /// results.
     pub fn act_all(&self, actions: Vec<Action>) {
-        match self.live() {
-            Some(live) => live.act(actions),
-            None => self.update(|playback| playback.act(actions)),
+        if let Some(live) = self.live() {
+            return live.act(actions);
+        }
+
+        let moment = self.with(|run, _| run.moment());
+        self.update(|playback| playback.act(actions));
+        if let Some(key) = self.scenario_key()
+            && self.with(|run, _| run.scenario().is_challenge())
+            && !self.0.tabs.borrow().is_embed
+        {
+            self.with(|run, _| crate::progress::record_moves(key, run, moment));
         }
     }
 

@@ -55,8 +55,7 @@ fn open_run(player: &Player, fragment: &str) -> Result<Tab, String> {
 
 fn queue_playback(player: &Player, fragment: &str) {
     if let Some(step) = share_link::step(fragment) {
-        player
-            .after_replay(move |player| player.update(|playback| playback.seek_step_number(step)));
+        player.after_replay(move |player| learn::look_up_step(player, step));
     }
     if share_link::requests_autoplay(fragment) {
         player.after_replay(learn::start_playback);
