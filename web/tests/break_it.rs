@@ -41,3 +41,18 @@ async fn an_ending_quotes_no_value_that_no_client_wrote() {
     assert!(!page.shows("x = 2.2"));
     assert!(!page.texts(".log text").concat().contains("x="));
 }
+
+#[wasm_bindgen_test]
+async fn a_failure_on_a_phone_leads_back_to_the_course() {
+    let phone = Device {
+        reduced_motion: true,
+        ..Device::PHONE
+    };
+    let page = Page::open_on(phone, "#tab=learn&v=2&play=1&scenario=log-replication").await;
+    page.click("Back").await;
+    page.click_on("[data-command=disable-rule]").await;
+    page.advance_until(|| page.count(".broken") == 1).await;
+
+    page.click("Back to the course").await;
+    assert_eq!(page.count("[data-part=chapter-end]"), 1);
+}
