@@ -81,7 +81,9 @@ pub(crate) use scheduler::StepScheduler;
 pub use scheduler::UpcomingStep;
 pub use script::{Caption, Invitation, Script};
 pub use significant::{DataLoss, JoinStage, RequestStage, SignificantEvent};
-pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_actions, parse_run_action, parse_time};
+pub use syntax::{
+    MAX_TEXT_BYTES, is_saved_action, parse_action, parse_actions, parse_run_action, parse_time,
+};
 pub use syntax_tree::{
     Bet, CaptionTopic, Challenge, Condition, CountBound, Directive, Expectation, Goal,
     GoalCondition, MoveKind, QuizQuestion, RunAction, Scenario, ScenarioStep, Schedule,

@@ -3,8 +3,10 @@
 //!
 //! A step is armed at the start of the run or, if it begins with `then`, when the preceding step
 //! runs. A timed step then goes straight into the queue. A triggered step waits for a matching
-//! event first.
+//! event first. Saved actions have a queue of their own, because they stand for the user, who acts
+//! between the other steps without changing which of those is next.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::Time;
@@ -31,6 +33,18 @@ pub(crate) struct StepScheduler {
     due: Vec<(Time, usize)>,
     /// Indexes of the [`Schedule::On`] steps that are waiting for their trigger.
     armed: Vec<usize>,
+    /// The scheduled [`Schedule::Saved`] steps, in order of time and then of source.
+    saved: VecDeque<SavedAction>,
+}
+
+/// A scheduled [`Schedule::Saved`] step.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SavedAction {
+    pub(crate) time: Time,
+    /// Number of events before the action in the run that was saved.
+    pub(crate) event: u64,
+    /// Index of the step.
+    pub(crate) index: usize,
 }
 
 impl StepScheduler {
@@ -38,6 +52,7 @@ impl StepScheduler {
         let mut scheduler = StepScheduler {
             due: Vec::new(),
             armed: Vec::new(),
+            saved: VecDeque::new(),
             scenario,
         };
 
@@ -63,7 +78,7 @@ impl StepScheduler {
         self.insert(time, index);
     }
 
-    /// Returns the time of the next scheduled step.
+    /// Returns the time of the next scheduled step other than a saved action.
     #[inline]
     pub(crate) fn next_time(&self) -> Option<Time> {
         self.next().map(|(time, _)| time)
@@ -71,20 +86,25 @@ impl StepScheduler {
 
     /// Returns the time and index of the next scheduled step.
     #[inline]
-    pub(crate) fn next(&self) -> Option<(Time, usize)> {
+    fn next(&self) -> Option<(Time, usize)> {
         self.due.last().copied()
     }
 
     /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
     pub(crate) fn upcoming(&self, now: Time) -> Vec<UpcomingStep> {
-        let due = self
-            .due
-            .iter()
-            .rev()
-            .map(|&(time, index)| (Some(time.max(now)), index));
+        let mut saved = self.saved.iter().peekable();
+        let mut due = Vec::new();
+        for &(time, index) in self.due.iter().rev() {
+            while let Some(action) = saved.next_if(|action| action.time < time) {
+                due.push((Some(action.time), action.index));
+            }
+            due.push((Some(time.max(now)), index));
+        }
+        due.extend(saved.map(|action| (Some(action.time), action.index)));
         let armed = self.armed.iter().map(|&index| (None, index));
 
-        due.chain(armed)
+        due.into_iter()
+            .chain(armed)
             .map(|(at, index)| UpcomingStep {
                 at,
                 step: self.scenario.steps[index].clone(),
@@ -120,10 +140,42 @@ impl StepScheduler {
         if *directive == Directive::Act(Action::TakeOver) {
             self.cancel_before(index);
         }
-        if scenario.steps.get(index + 1).is_some_and(|next| next.then) {
+        self.arm_successor(index, now);
+        Some(directive.clone())
+    }
+
+    /// Returns the earliest saved action.
+    #[inline]
+    pub(crate) fn next_saved(&self) -> Option<SavedAction> {
+        self.saved.front().copied()
+    }
+
+    /// Returns the saved action at `time` that came after exactly `events` events.
+    ///
+    /// If there are several, the user has played a saved run and acted just before one of its
+    /// actions. Their newer action is on the later line.
+    pub(crate) fn saved_at(&self, time: Time, events: u64) -> Option<SavedAction> {
+        self.saved
+            .iter()
+            .take_while(|action| action.time == time)
+            .filter(|action| action.event == events)
+            .last()
+            .copied()
+    }
+
+    /// Removes the saved action of step `index`, and arms a following `then` step at `now`.
+    pub(crate) fn finish_saved(&mut self, index: usize, now: Time) {
+        if let Some(position) = self.saved.iter().position(|saved| saved.index == index) {
+            self.saved.remove(position);
+        }
+        self.arm_successor(index, now);
+    }
+
+    fn arm_successor(&mut self, index: usize, now: Time) {
+        let successor = self.scenario.steps.get(index + 1);
+        if successor.is_some_and(|step| step.then) {
             self.arm(index + 1, now);
         }
-        Some(directive.clone())
     }
 
     /// Returns the action that the next scheduled step prompts the user to perform, if any.
@@ -135,18 +187,19 @@ impl StepScheduler {
     }
 
     pub(crate) fn is_finished(&self) -> bool {
-        self.due.is_empty() && self.armed.is_empty()
+        !self.has_written_steps() && self.saved.is_empty()
     }
 
-    pub(crate) fn cancel_all(&mut self) {
-        self.due.clear();
-        self.armed.clear();
+    /// Returns whether a step other than a saved action is pending.
+    pub(crate) fn has_written_steps(&self) -> bool {
+        !self.due.is_empty() || !self.armed.is_empty()
     }
 
     /// Cancels the pending steps that precede step `index` in the source.
-    fn cancel_before(&mut self, index: usize) {
+    pub(crate) fn cancel_before(&mut self, index: usize) {
         self.due.retain(|&(_, other)| other >= index);
         self.armed.retain(|&other| other >= index);
+        self.saved.retain(|other| other.index >= index);
     }
 
     /// Takes the next step if it is due and binds a name.
@@ -173,6 +226,14 @@ impl StepScheduler {
         };
         match step.when {
             Schedule::At(time) => self.set_due(index, time.max(now)),
+            Schedule::Saved { time, event } => {
+                let time = time.max(now);
+                let before = self
+                    .saved
+                    .partition_point(|other| (other.time, other.index) < (time, index));
+                self.saved
+                    .insert(before, SavedAction { time, event, index });
+            }
             Schedule::Every { from, .. } => self.set_due(index, from.max(now)),
             Schedule::Now => self.set_due(index, now),
             // The successor of a repeating step may still be armed from the previous repetition.

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::{Action, Author, ClientId, EventKind, Host, Observer, Selector, World};
 
+use crate::scheduler::SavedAction;
 use crate::{Bet, CaptionTopic, Details, Directive, QuizQuestion, Scenario, StepScheduler};
 
 /// The narration that a scenario is currently displaying.
@@ -51,7 +52,7 @@ pub struct Invitation {
 /// A scenario in progress: its pending steps and its current caption.
 ///
 /// The script interleaves its steps with the events of a [`World`]. A step runs before any event
-/// that is due at the same time.
+/// that is due at the same time. Only a saved action can come between such events.
 #[derive(Clone, Debug)]
 pub struct Script {
     pub(crate) scheduler: StepScheduler,
@@ -90,15 +91,76 @@ impl Script {
         if world.abort_reason().is_some() {
             return None;
         }
-        match (self.next_step_time(world), world.next_time()) {
-            (Some(step), Some(event)) => Some(step.min(event)),
-            (step, event) => step.or(event),
-        }
+        let saved = self.scheduler.next_saved().map(|saved| saved.time);
+        earliest(
+            earliest(self.next_step_time(world), saved),
+            world.next_time(),
+        )
     }
 
     /// Runs the next step or event if it happens before `limit`, and returns whether it did.
     #[inline]
     pub fn step_before(
+        &mut self,
+        world: &mut World,
+        limit: Option<Time>,
+        observer: &mut dyn Observer,
+    ) -> bool {
+        match self.scheduler.next_saved() {
+            Some(saved) if limit.is_none_or(|limit| saved.time < limit) => {
+                self.step_up_to_saved(world, saved, observer)
+            }
+            _ => self.step_written_before(world, limit, observer),
+        }
+    }
+
+    /// Runs whatever precedes the saved action `next`, or else that action. Returns `false` if the
+    /// run was aborted.
+    #[cold]
+    fn step_up_to_saved(
+        &mut self,
+        world: &mut World,
+        next: SavedAction,
+        observer: &mut dyn Observer,
+    ) -> bool {
+        if self.next_time(world) == Some(next.time)
+            && let Some(saved) = self.scheduler.saved_at(next.time, world.events())
+        {
+            self.run_saved(world, saved, observer);
+            return true;
+        }
+
+        // Events at the action's own time go first, for as long as it is not its turn.
+        let is_early = world.events() < next.event;
+        let limit = next.time.after_us(u64::from(is_early));
+        if self.step_written_before(world, Some(limit), observer) {
+            return true;
+        }
+        if world.abort_reason().is_some() {
+            return false;
+        }
+
+        self.run_saved(world, next, observer);
+        true
+    }
+
+    fn run_saved(&mut self, world: &mut World, saved: SavedAction, observer: &mut dyn Observer) {
+        world.wait_until(saved.time);
+        let step = &self.scheduler.scenario().steps[saved.index];
+        let action = step.directive.action().cloned();
+        let action = action.expect("the parser requires an action after `event`");
+
+        // The step's successor is armed last, so that it cannot hide a pending invitation.
+        self.yield_to_user(world, &action, saved.index);
+        self.scheduler.finish_saved(saved.index, world.now());
+
+        self.perform(world, action, Author::User, observer);
+        self.observe(world);
+    }
+
+    /// Like [`Script::step_before`], but ignores saved actions.
+    #[inline]
+    fn step_written_before(
         &mut self,
         world: &mut World,
         limit: Option<Time>,
@@ -132,16 +194,21 @@ impl Script {
         observer: &mut dyn Observer,
     ) {
         world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
-
-        if self.fulfills_invitation(world, &action) {
-            // The user's action replaces the step, so the step's directive is dropped.
-            self.scheduler.take_next(world.now());
-        } else if action == Action::TakeOver {
-            self.scheduler.cancel_all();
-        }
+        self.yield_to_user(world, &action, self.scheduler.scenario().steps.len());
 
         self.perform(world, action, Author::User, observer);
         self.observe(world);
+    }
+
+    /// Removes the steps that the user's `action` replaces. A `take-over` cancels those before
+    /// step `index`.
+    fn yield_to_user(&mut self, world: &World, action: &Action, index: usize) {
+        if self.fulfills_invitation(world, action) {
+            // The user's action replaces the step, so the step's directive is dropped.
+            self.scheduler.take_next(world.now());
+        } else if *action == Action::TakeOver {
+            self.scheduler.cancel_before(index);
+        }
     }
 
     pub(crate) fn caption(&self) -> Option<&Caption> {
@@ -152,6 +219,10 @@ impl Script {
     pub(crate) fn invitation(&self, world: &World) -> Option<Invitation> {
         let action = self.scheduler.invited()?;
         if self.next_time(world) != self.next_step_time(world) {
+            return None;
+        }
+        // The user has already had their turn here.
+        if self.scheduler.next_saved().map(|saved| saved.time) == self.next_step_time(world) {
             return None;
         }
 
@@ -321,6 +392,14 @@ impl Script {
             number: self.caption_count,
             time: world.now(),
         })
+    }
+}
+
+#[inline]
+fn earliest(one: Option<Time>, other: Option<Time>) -> Option<Time> {
+    match (one, other) {
+        (Some(one), Some(other)) => Some(one.min(other)),
+        _ => one.or(other),
     }
 }
 

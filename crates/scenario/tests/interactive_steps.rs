@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::replay::export;
 use raftworks_scenario::{Caption, CaptionTopic, MarkKind, Run, Scenario, parse_action};
 use raftworks_sim::{Action, Author, EventKind, Selector, ServerId, Time};
+
+use crate::export::assert_replays;
 
 fn run_of(text: &str) -> Run {
     let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}:\n{text}"));
@@ -187,8 +188,7 @@ fn accepted_invitation_replaces_the_scripted_action() {
         again.seek(run.moment());
         assert_eq!(again.world().digest(), run.world().digest());
 
-        let saved = export::as_scenario(&run);
-        assert_eq!(saved.diverges_at, None, "{}", saved.text);
+        assert_replays(WITH_INVITATIONS, &run);
     }
 }
 
@@ -282,6 +282,5 @@ fn take_over_stops_the_script() {
     again.seek(run.moment());
     assert_eq!(again.world().digest(), run.world().digest());
 
-    let saved = export::as_scenario(&run);
-    assert_eq!(saved.diverges_at, None, "{}", saved.text);
+    assert_replays(text, &run);
 }

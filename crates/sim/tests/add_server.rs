@@ -186,7 +186,8 @@ fn only_steps_and_expectations_may_name_an_added_server() {
 
 #[test]
 fn undo_restores_the_event_index_and_export_replays() {
-    let mut plain = run("servers 3\nclient pause 20ms\nuntil 2s").with_event_index();
+    let text = "servers 3\nclient pause 20ms\nuntil 2s";
+    let mut plain = run(text).with_event_index();
     plain.seek_time(Time(1_000_000));
 
     let mut grown = plain.fork();
@@ -202,7 +203,9 @@ fn undo_restores_the_event_index_and_export_replays() {
         earlier().position(|summary| summary.lane() == Some(3) || summary.sender_lane() == Some(3)),
         Some(moment as usize),
     );
-    assert_eq!(as_scenario(&grown).diverges_at, None);
+    let mut saved = run(&as_scenario(text, &grown));
+    saved.seek_time(Time(2_000_000));
+    assert_eq!(saved.world().digest(), grown.world().digest());
 
     grown.undo_action();
     grown.seek_time(Time(2_000_000));

@@ -1,152 +1,90 @@
 //! Exports a run, including the user's actions, as a scenario file.
 //!
-//! A user action is anchored to an event index, whereas a scenario step is anchored to a time. The
-//! two can diverge if other events happen at the same instant, so the exported scenario is replayed
-//! and any divergence is reported.
+//! The scenario's own text stays as it is, and each action is appended as a line with its time and
+//! its event index, such as `at 900ms event 177 crash 2`. Nothing is simulated.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
-
-use raftworks_core::Time;
 
 use crate::replay::run::Run;
-use crate::{Directive, ExpectationChecker, ExpectationResult, Scenario, ScenarioStep, Schedule};
+use crate::{ScenarioStep, Schedule, is_saved_action};
 
-/// A run exported as scenario text.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ExportedScenario {
-    /// The scenario source.
-    pub text: String,
-    /// Index of the first event at which the exported scenario diverges from the run, if any.
-    pub diverges_at: Option<u64>,
-}
+/// The comment above the first saved action of a file.
+const HEADING: &str = "# Your actions. The event number orders what happens at the same time.";
 
-/// Exports `run` as scenario text, with the user's actions as steps. Expectations that fail in this
-/// run become comments.
-pub fn as_scenario(run: &Run) -> ExportedScenario {
-    let mut scenario = with_actions(run);
-    let failed = remove_failed_expectations(&mut scenario, run);
-    let diverges_at = first_difference(run, &scenario);
-
-    let mut text = String::new();
-    let count = run.actions().len();
-    let _ = writeln!(
-        text,
-        "# Saved from a run with seed {} and {count} actions.",
-        run.seed()
-    );
-    if let Some(event) = diverges_at {
-        let _ = writeln!(
-            text,
-            "# From event {event} on, this differs from the original run: scenario steps come first \
-             among simultaneous events, but an action came later."
-        );
-    }
-    for line in failed {
-        let _ = writeln!(text, "# Failed expectation: {line}");
-    }
-
-    text.push_str(&scenario.to_string());
-    ExportedScenario { text, diverges_at }
-}
-
-/// Returns the run's scenario with the run's seed and with the user's actions added as steps.
+/// Returns a scenario that replays `run`, with all of its actions, also those after the playhead.
 ///
-/// An action that responds to an `invite` step replaces that step.
-fn with_actions(run: &Run) -> Scenario {
-    let mut scenario = Scenario::clone(run.scenario());
-    scenario.seed = run.seed();
-    scenario.until = end_time(run);
+/// `source` is the text of the run's scenario. Only its seed is changed, if the run has another.
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_scenario::replay::export::as_scenario;
+/// use raftworks_scenario::{Run, Scenario, parse_action};
+/// use raftworks_sim::Time;
+///
+/// let source = "servers 3  # a small cluster\n";
+/// let mut run = Run::new(Arc::new(Scenario::parse(source).unwrap()), 1);
+/// run.act(Time(5_000), parse_action("crash 2").unwrap());
+///
+/// let text = as_scenario(source, &run);
+/// assert!(text.starts_with(source) && text.ends_with("at 5ms event 0 crash 2\n"));
+/// ```
+pub fn as_scenario(source: &str, run: &Run) -> String {
+    let mut text = if run.seed() == run.scenario().seed {
+        source.to_owned()
+    } else {
+        with_seed(source, run.seed())
+    };
+    if run.actions().is_empty() {
+        return text;
+    }
 
-    // Only a replay can tell which invitation was pending at the time of an action.
-    let is_invite = |step: &ScenarioStep| matches!(step.directive, Directive::Invite(_));
-    let has_invitations = scenario.steps.iter().any(is_invite);
-    let mut replay = has_invitations.then(|| fresh_copy(run));
+    end_line(&mut text);
+    text.push('\n');
+    if !source.lines().any(is_saved_action) {
+        let _ = writeln!(text, "{HEADING}");
+    }
 
-    for recorded in run.actions() {
-        let action = recorded.action.clone();
-        let mut invitation = None;
-        if let Some(replay) = &mut replay {
-            replay.seek(recorded.number);
-            invitation = replay.world().step_replaced_by(&action);
-        }
+    let mut previous_time = None;
+    for taken in run.actions() {
+        let step = ScenarioStep {
+            // This keeps simultaneous actions in order after an edit has shifted the events.
+            then: previous_time == Some(taken.time),
+            when: Schedule::Saved {
+                time: taken.time,
+                event: taken.number,
+            },
+            ..ScenarioStep::at(taken.time, taken.action.clone())
+        };
+        let _ = writeln!(text, "{step}");
+        previous_time = Some(taken.time);
+    }
+    text
+}
 
-        if let Some((index, due)) = invitation
-            && let Some(step) = scenario.steps.get_mut(index)
+/// Replaces the number in the `seed` line of `source`, or appends such a line.
+fn with_seed(source: &str, seed: u64) -> String {
+    let mut start = 0;
+    for line in source.split_inclusive('\n') {
+        let statement = line.split('#').next().unwrap_or_default();
+        let mut words = statement.trim_start_matches('\u{feff}').split_whitespace();
+        if words.next() == Some("seed")
+            && let Some(old) = words.next()
         {
-            step.directive = Directive::Act(action);
-            if recorded.time < due {
-                step.when = Schedule::At(recorded.time);
-                step.delay_us = 0;
-            }
-        } else {
-            scenario.steps.push(ScenarioStep::at(recorded.time, action));
+            let (before, rest) = source.split_at(start);
+            return before.to_owned() + &rest.replacen(old, &seed.to_string(), 1);
         }
-    }
-    scenario
-}
-
-/// Removes the expectations that fail in `run` from `scenario`, and returns their text.
-fn remove_failed_expectations(scenario: &mut Scenario, run: &Run) -> Vec<String> {
-    let mut passed = Vec::new();
-    let mut failed = Vec::new();
-    for (expectation, result) in scenario.expectations.iter().zip(check_expectations(run)) {
-        if result.holds {
-            passed.push(expectation.clone());
-        } else {
-            failed.push(result.text);
-        }
+        start += line.len();
     }
 
-    scenario.expectations = passed;
-    failed
+    let mut text = source.to_owned();
+    end_line(&mut text);
+    let _ = writeln!(text, "seed {seed}");
+    text
 }
 
-/// Returns a copy of `run` with nothing simulated yet.
-fn fresh_copy(run: &Run) -> Run {
-    let scenario = Arc::clone(run.scenario());
-    Run::replay(scenario, run.seed(), run.actions().to_vec())
-}
-
-/// Returns the scenario's end time or the time of the last user action, whichever is later.
-fn end_time(run: &Run) -> Time {
-    let last = run.actions().last().map_or(Time(0), |action| action.time);
-    run.scenario().until.max(last)
-}
-
-/// Replays `run`, and returns one result per expectation, in the scenario's order.
-fn check_expectations(run: &Run) -> Vec<ExpectationResult> {
-    let until = end_time(run);
-    let mut run = fresh_copy(run);
-    let mut checker = ExpectationChecker::new(Arc::clone(run.scenario()));
-
-    checker.observe(run.world());
-    while run.next_event_by(until).is_some() {
-        checker.observe(run.world());
-    }
-
-    checker.finish(run.world())
-}
-
-/// Returns the index of the first event at which `scenario` diverges from `run`.
-fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
-    let until = end_time(run);
-    let mut original = fresh_copy(run);
-    let mut exported = Run::new(Arc::new(scenario.clone()), scenario.seed);
-    let has_next = |run: &Run| run.next_time().is_some_and(|time| time <= until);
-
-    loop {
-        let event = original.moment();
-        match (has_next(&original), has_next(&exported)) {
-            (false, false) => return None,
-            (true, true) => {}
-            _ => return Some(event),
-        }
-
-        original.step_forward();
-        exported.step_forward();
-        if original.world().digest() != exported.world().digest() {
-            return Some(event);
-        }
+fn end_line(text: &mut String) {
+    if !text.is_empty() && !text.ends_with('\n') {
+        text.push('\n');
     }
 }

@@ -86,15 +86,15 @@ impl ChallengeProgress {
 
         // `count_move` needs the value of `was_preparing` from before this event.
         self.count_move(challenge, world);
-        self.was_preparing = world.has_script();
+        self.was_preparing = world.is_preparing();
 
         self.record_writes(world);
-        if world.has_script() || world.hosts().iter().any(Host::is_leader) {
+        if world.is_preparing() || world.hosts().iter().any(Host::is_leader) {
             self.undisturbed_since = world.now();
         }
 
         // One event can meet several goals.
-        while !world.has_script()
+        while !world.is_preparing()
             && !self.is_void
             && let Some(goal) = challenge.goals.get(self.goals_met)
             && self.is_met(&goal.condition, world)
@@ -116,7 +116,7 @@ impl ChallengeProgress {
             let holds = self.is_met(&setback.condition, world);
             let held_before = self.setbacks[position];
             self.setbacks[position] = holds;
-            if !holds || world.has_script() {
+            if !holds || world.is_preparing() {
                 continue;
             }
 
@@ -156,7 +156,7 @@ impl ChallengeProgress {
         }
 
         // A `take-over` gets here only if it has interrupted the preparation of the challenge.
-        let is_early = world.has_script() || *action == Action::TakeOver;
+        let is_early = world.is_preparing() || *action == Action::TakeOver;
         self.miss = None;
         self.is_void = is_early || !challenge.permits(action);
         self.undisturbed_since = world.now();
@@ -173,7 +173,7 @@ impl ChallengeProgress {
         let log_end = |host: &Host| host.node().log().last();
         for (host, before) in world.hosts().iter().zip(&self.log_ends) {
             let last = log_end(host);
-            if world.has_script() || !host.is_leader() || last.index <= before.index {
+            if world.is_preparing() || !host.is_leader() || last.index <= before.index {
                 continue;
             }
             let entry = host.node().log().get(last.index);

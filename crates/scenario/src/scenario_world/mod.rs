@@ -65,7 +65,7 @@ impl ScenarioWorld {
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> ScenarioWorld {
         let mut checks = Checks::new(&scenario.cluster);
         let (script, world) = Script::start(Arc::clone(&scenario), seed, &mut checks);
-        let has_steps = !script.scheduler.is_finished();
+        let has_steps = script.scheduler.has_written_steps();
         let progress = scenario
             .is_challenge()
             .then(|| Box::new(ChallengeProgress::new(has_steps)));
@@ -207,9 +207,16 @@ impl ScenarioWorld {
         !self.script.scheduler.is_finished()
     }
 
+    /// Returns whether steps other than saved actions remain. In a challenge, those prepare the
+    /// cluster, whereas a saved action is a move.
+    fn is_preparing(&self) -> bool {
+        self.script.scheduler.has_written_steps()
+    }
+
     /// Returns whether one of the remaining steps has a time, as opposed to waiting for a trigger.
     pub fn has_scheduled_step(&self) -> bool {
-        self.script.scheduler.next_time().is_some()
+        let scheduler = &self.script.scheduler;
+        scheduler.next_time().is_some() || scheduler.next_saved().is_some()
     }
 
     /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
@@ -273,15 +280,6 @@ impl ScenarioWorld {
     /// such as the value written may differ.
     pub fn fulfills_invitation(&self, action: &Action) -> bool {
         self.script.fulfills_invitation(&self.world, action)
-    }
-
-    /// Returns the index and due time of the scenario step that `action` would replace.
-    pub(crate) fn step_replaced_by(&self, action: &Action) -> Option<(usize, Time)> {
-        if !self.fulfills_invitation(action) {
-            return None;
-        }
-        let (due, index) = self.script.scheduler.next()?;
-        Some((index, due))
     }
 }
 

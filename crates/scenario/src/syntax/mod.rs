@@ -41,13 +41,14 @@ use std::fmt::{self, Display, Formatter};
 use action::{action, single_action};
 use expect::expectation;
 use link::{is_two_way, way_back};
-use raftworks_sim::Action;
 use raftworks_sim::notation::DisplayMicros;
 pub(super) use raftworks_sim::notation::Quoted;
+use raftworks_sim::{Action, Time};
 use setting::{setting, write_cluster};
 use step::step;
-use value::time;
+use value::{MAX_TIME_US, action_time};
 
+pub use self::step::is_saved_action;
 pub use self::value::parse_time;
 use super::Scenario;
 use super::error::ParseError;
@@ -58,7 +59,11 @@ use super::validate::{Reference, ReferenceKind, validate, validate_logs};
 use crate::syntax_tree::{Directive, RunAction, ScenarioStep, Schedule};
 
 /// Maximum size of the input text, in bytes.
-pub const MAX_TEXT_BYTES: usize = 64 * 1024;
+pub const MAX_TEXT_BYTES: usize = 1024 * 1024;
+/// Maximum size of the text without its saved actions, in bytes. Unlike those, other lines are
+/// validated against each other, which takes quadratic time.
+const MAX_WRITTEN_BYTES: usize = 64 * 1024;
+/// Maximum number of steps other than saved actions.
 const MAX_STEPS: usize = 2_000;
 const MAX_EXPECTATIONS: usize = 200;
 const MAX_CLIENTS: usize = 32;
@@ -120,7 +125,23 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     }
     errors.truncate(max_errors);
     errors.sort_by_key(|error| (error.line, error.column));
+
+    extend_to_saved_actions(&mut scenario);
     (scenario, errors)
+}
+
+/// Postpones the end of `scenario` to its last saved action, unless that would make a step repeat
+/// more often than it did in the saved run.
+fn extend_to_saved_actions(scenario: &mut Scenario) {
+    let mut end = scenario.until;
+    for step in &scenario.steps {
+        match step.when {
+            Schedule::Every { .. } => return,
+            Schedule::Saved { time, .. } => end = end.max(time),
+            _ => {}
+        }
+    }
+    scenario.until = end.min(Time(MAX_TIME_US));
 }
 
 fn add_line(
@@ -134,6 +155,11 @@ fn add_line(
         record_unique(&line, seen_settings)?;
         statement(scenario, &mut line)?;
         line.require_end()?;
+    }
+
+    // The user can try an action on a server that does not exist. Their run must still open.
+    if is_saved_action(text) {
+        return Ok(Vec::new());
     }
     Ok(line.into_references())
 }
@@ -224,7 +250,7 @@ pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
 
     let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
     line.require_word("at")?;
-    let time = time(&mut line)?;
+    let time = action_time(&mut line)?;
     let action = single_action(&mut line)?;
     line.require_end()?;
 
@@ -236,14 +262,21 @@ pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
 }
 
 fn check_size(text: &str) -> Parsed<()> {
-    if text.len() <= MAX_TEXT_BYTES {
+    check_bytes(text.len(), MAX_TEXT_BYTES)?;
+    let lines = text.split_inclusive('\n');
+    let written = lines.filter(|line| !is_saved_action(line));
+    check_bytes(written.map(str::len).sum(), MAX_WRITTEN_BYTES)
+}
+
+fn check_bytes(bytes: usize, max: usize) -> Parsed<()> {
+    if bytes <= max {
         return Ok(());
     }
     Err(ParseError {
         line: 1,
         column: 1,
-        found: Some(text.len().to_string()),
-        expected: Expected::Within(InputLimit::TextBytes, MAX_TEXT_BYTES as u64),
+        found: Some(bytes.to_string()),
+        expected: Expected::Within(InputLimit::TextBytes, max as u64),
         suggestion: None,
     })
 }
@@ -294,11 +327,16 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
 
 /// Parses a step. `cut 1 <-> 3` becomes `cut 1 -> 3`, followed by `then cut 3 -> 1`.
 fn add_steps(steps: &mut Vec<ScenarioStep>, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    // A two-way line needs room for two steps.
-    let count = steps.len() + usize::from(is_two_way(line));
-    check_limit(InputLimit::Steps, count, MAX_STEPS, line)?;
-
+    let start = line.clone();
     let step = step(line)?;
+
+    // A two-way line needs room for two steps.
+    let extra = usize::from(is_two_way(line));
+    if !step.is_saved_action() && steps.len() + extra >= MAX_STEPS {
+        let count = steps.iter().filter(|step| !step.is_saved_action()).count();
+        check_limit(InputLimit::Steps, count + extra, MAX_STEPS, &start)?;
+    }
+
     let back = step
         .directive
         .action()

@@ -8,24 +8,30 @@ use raftworks_sim::ClientId;
 use raftworks_sim::notation::{DisplayMicros, Quoted, VERBS, keyword_for};
 
 use super::Parsed;
-use super::action::action;
+use super::action::{action, single_action};
 use super::narration::{caption, question, write_topic};
 use super::picture::write_details;
 use super::selector::selector;
-use super::value::{is_name, number, positive_time_us, quoted_text, time};
+use super::value::{action_time, is_name, number, positive_time_us, quoted_text, time};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{DIRECTIVES, REPLIES, TRIGGERS};
-use crate::lexer::TokenCursor;
+use crate::lexer::{Token, TokenCursor};
 use crate::validate::ReferenceKind;
 use crate::{Directive, ScenarioStep, Schedule, Trigger, TriggerKind};
 
 pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     let then = line.take_word("then");
     let when = schedule(line)?;
-    let delay_us = if line.take_word("after") {
+    let is_saved = matches!(when, Schedule::Saved { .. });
+    let delay_us = if !is_saved && line.take_word("after") {
         time(line)?.0
     } else {
         0
+    };
+    let directive = if is_saved {
+        Directive::Act(single_action(line)?)
+    } else {
+        directive(line)?
     };
 
     Ok(ScenarioStep {
@@ -33,13 +39,28 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
         then,
         when,
         delay_us,
-        directive: directive(line)?,
+        directive,
     })
 }
 
-/// Parses an optional `at …`, `at … every …` or `when …` clause.
+/// Returns whether `line` starts like a saved action, as in `at 2s event 812 crash 3`. It need not
+/// be valid.
+pub fn is_saved_action(line: &str) -> bool {
+    let mut words = line.split_whitespace().peekable();
+    words.next_if_eq(&"then");
+    words.next() == Some("at") && words.nth(1) == Some("event")
+}
+
+/// Parses an optional `at …`, `at … event …`, `at … every …` or `when …` clause.
 fn schedule(line: &mut TokenCursor<'_>) -> Parsed<Schedule> {
     if line.take_word("at") {
+        if line.peek_second() == Some(&Token::Word("event")) {
+            let time = action_time(line)?;
+            line.skip();
+            let event = number(line, SyntaxElement::EventNumber)?;
+            return Ok(Schedule::Saved { time, event });
+        }
+
         let from = time(line)?;
         if !line.take_word("every") {
             return Ok(Schedule::At(from));
@@ -181,6 +202,9 @@ impl Display for ScenarioStep {
         }
         match &self.when {
             Schedule::At(time) => write!(f, "at {} ", DisplayMicros(time.0))?,
+            Schedule::Saved { time, event } => {
+                write!(f, "at {} event {event} ", DisplayMicros(time.0))?;
+            }
             Schedule::Every { from, every_us } => {
                 write!(
                     f,

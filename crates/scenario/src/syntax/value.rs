@@ -16,7 +16,9 @@ const MAX_NAME_CHARS: usize = 32;
 /// Exclusive bound on the values that `number` accepts.
 const NUMBER_LIMIT: u64 = 1 << 40;
 const MAX_DECIMAL_PLACES: usize = 6;
-const MAX_TIME_US: u64 = 3_600 * SECOND_US;
+pub(super) const MAX_TIME_US: u64 = 3_600 * SECOND_US;
+/// The latest time of a user's action. The playground continues past the end of a scenario.
+const MAX_ACTION_TIME_US: u64 = 1_000 * MAX_TIME_US;
 const SECOND_US: u64 = 1_000_000;
 const PERCENT_PPM: u64 = MILLION as u64 / 100;
 
@@ -73,6 +75,14 @@ pub(super) fn key_and_value(line: &mut TokenCursor<'_>) -> Parsed<(String, Strin
 
 pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
     let us = line.require(SyntaxElement::Time, time_us)?;
+    Ok(Time(us))
+}
+
+/// Parses the time at which the user took an action.
+pub(super) fn action_time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
+    let us = line.require(SyntaxElement::Time, |word| {
+        time_us_up_to(word, MAX_ACTION_TIME_US)
+    })?;
     Ok(Time(us))
 }
 
@@ -133,8 +143,12 @@ pub fn parse_time(text: &str) -> Option<Time> {
     time_us(text).map(Time)
 }
 
-/// Converts a decimal number with a unit to microseconds.
 fn time_us(word: &str) -> Option<u64> {
+    time_us_up_to(word, MAX_TIME_US)
+}
+
+/// Converts a decimal number with a unit to microseconds.
+fn time_us_up_to(word: &str, max_us: u64) -> Option<u64> {
     let unit_start = word.find(|c: char| !c.is_ascii_digit() && c != '.')?;
     let (number, unit) = word.split_at(unit_start);
     let unit_us: u64 = match unit {
@@ -144,7 +158,7 @@ fn time_us(word: &str) -> Option<u64> {
         "min" => 60 * SECOND_US,
         _ => return None,
     };
-    scaled(number, unit_us).filter(|us| *us <= MAX_TIME_US)
+    scaled(number, unit_us).filter(|us| *us <= max_us)
 }
 
 /// Multiplies the decimal `number` by `unit`. Returns `None` if it is malformed or the result is

@@ -137,6 +137,11 @@ impl ScenarioStep {
             directive: Directive::Act(action),
         }
     }
+
+    /// Returns whether the step repeats an action of the user.
+    pub fn is_saved_action(&self) -> bool {
+        matches!(self.when, Schedule::Saved { .. })
+    }
 }
 
 /// The time or trigger that fires a step.
@@ -144,6 +149,14 @@ impl ScenarioStep {
 pub enum Schedule {
     /// At the given time, or immediately if that time has passed.
     At(Time),
+    /// At the position in a run where the user took the step's action. The action counts as theirs.
+    Saved {
+        /// Time of the action.
+        time: Time,
+        /// Number of events before the action. It only decides the order among the events at
+        /// `time`, so the step still makes sense after an edit or with another seed.
+        event: u64,
+    },
     /// Periodically until the scenario ends.
     Every {
         /// Time of the first occurrence.

@@ -87,6 +87,8 @@ fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
             Schedule::At(time) => time.0.saturating_add(due.delay_us),
             Schedule::Every { every_us, .. } => every_us,
             Schedule::On(_) | Schedule::Now => due.delay_us,
+            // The user's own action came without notice.
+            Schedule::Saved { .. } => continue,
         };
 
         let Some(position) = steps.iter().position(|step| *step == due) else {

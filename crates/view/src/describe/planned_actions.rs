@@ -26,7 +26,7 @@ pub fn planned_step(step: &ScenarioStep) -> String {
         Directive::Act(action) => {
             let description = planned_text(action);
             // The caller already shows the time of a timed step.
-            if matches!(step.when, Schedule::At(_)) {
+            if matches!(step.when, Schedule::At(_) | Schedule::Saved { .. }) {
                 return t!("planned-scenario", description);
             }
 
