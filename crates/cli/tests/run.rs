@@ -181,10 +181,10 @@ fn invalid_input_exits_with_2_and_reports_the_position() {
     assert!(output.stdout.is_empty());
 
     let binary = file("binary.raft", &[0xFF, 0xFE, 0x00]);
-    let large = file("large.raft", &vec![b'#'; 100_000]);
+    let large = file("large.raft", &vec![b'#'; 2_000_000]);
     for (path, expected) in [
         (binary.as_str(), "not UTF-8"),
-        (large.as_str(), "limit of 65536"),
+        (large.as_str(), "limit of 1048576"),
         ("no-such-file.raft", "cannot read no-such-file.raft"),
     ] {
         let output = raftworks(&["run", path]);
@@ -303,7 +303,7 @@ fn refuses_to_overwrite_the_scenario_or_read_endless_input() {
     if cfg!(unix) {
         let output = raftworks(&["run", "/dev/zero"]);
         assert_eq!(output.status.code(), Some(2));
-        assert!(stderr(&output).contains("limit of 65536 bytes"));
+        assert!(stderr(&output).contains("limit of 1048576 bytes"));
     }
 }
 
