@@ -38,13 +38,12 @@ pub fn new_cluster(servers: u64) -> SavedRun {
 /// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for
 /// any other scenario. The user did not send them, so they are not shown as theirs.
 pub fn setup_requests(scenario: &Scenario) -> u64 {
-    let is_new_cluster = scenario
-        .steps
-        .iter()
-        .map(ToString::to_string)
-        .eq(SETUP.lines());
-    if is_new_cluster {
-        scenario.steps.len() as u64
+    // The user may have added captions, faults and saved actions, none of which change the count.
+    let requests = scenario.steps.iter().filter(|step| {
+        !step.is_saved_action() && step.directive.action().is_some_and(Action::is_request)
+    });
+    if requests.map(ToString::to_string).eq(SETUP.lines()) {
+        SETUP.lines().count() as u64
     } else {
         0
     }
