@@ -15,4 +15,5 @@ mod links;
 mod pacing;
 mod partition;
 mod recordings;
+mod saved_runs;
 mod situations;
