@@ -13,6 +13,8 @@ mod demonstrations;
 mod diagrams;
 mod digests;
 #[cfg(target_arch = "wasm32")]
+mod editor;
+#[cfg(target_arch = "wasm32")]
 mod embed;
 #[cfg(target_arch = "wasm32")]
 mod explore;

@@ -3,6 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_view::editor::draft::Edits;
+
 use crate::platform;
 
 const ORIGINAL_KEY: &str = "raftworks-draft-of";
@@ -14,12 +16,6 @@ const EDITED_KEY: &str = "raftworks-draft";
 #[derive(Clone, PartialEq)]
 pub(crate) struct Draft(Rc<RefCell<Option<Edits>>>);
 
-#[derive(PartialEq)]
-struct Edits {
-    original: String,
-    edited: String,
-}
-
 impl Default for Draft {
     fn default() -> Draft {
         let edits = platform::load(ORIGINAL_KEY)
@@ -30,23 +26,18 @@ impl Default for Draft {
 }
 
 impl Draft {
-    pub(super) fn edits_for(&self, scenario: &str) -> Option<String> {
-        self.0
-            .borrow()
-            .as_ref()
-            .filter(|edits| edits.original == scenario)
-            .map(|edits| edits.edited.clone())
+    pub(super) fn get(&self) -> Option<Edits> {
+        self.0.borrow().clone()
     }
 
-    pub(super) fn save(&self, original: String, edited: String) {
-        platform::store(ORIGINAL_KEY, &original);
-        platform::store(EDITED_KEY, &edited);
-        *self.0.borrow_mut() = Some(Edits { original, edited });
-    }
-
-    pub(super) fn clear(&self) {
-        platform::remove(ORIGINAL_KEY);
-        platform::remove(EDITED_KEY);
-        self.0.take();
+    pub(super) fn set(&self, edits: Option<Edits>) {
+        if let Some(Edits { original, edited }) = &edits {
+            platform::store(ORIGINAL_KEY, original);
+            platform::store(EDITED_KEY, edited);
+        } else {
+            platform::remove(ORIGINAL_KEY);
+            platform::remove(EDITED_KEY);
+        }
+        self.0.replace(edits);
     }
 }

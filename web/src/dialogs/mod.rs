@@ -17,7 +17,7 @@ mod table_of_contents;
 use draft::Draft;
 use editor::Editor;
 use help::help;
-use modal::{on_backdrop_click, on_closed_by_browser, on_escape, use_modal};
+use modal::{on_closed_by_browser, on_escape, use_backdrop, use_modal};
 use open_file::{use_dropped_file_opener, use_recording_opener};
 use palette::CommandPalette;
 use raftworks_view::app::commands::UiCommand;
@@ -61,12 +61,12 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
 
     let shown = ui.state.dialog;
     let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
-    use_dropped_file_opener(player, dropped.as_ref(), &open_recording);
+    use_dropped_file_opener(player, shown, dropped.as_ref(), &open_recording);
     let is_closing = use_modal(player, &dialog_ref, shown);
 
     let oncancel = on_escape(&dialog_ref, &close);
     let onclose = on_closed_by_browser(is_closing, &close);
-    let onclick = on_backdrop_click(&dialog_ref, &close);
+    let backdrop = use_backdrop(&dialog_ref, &close);
 
     let title = shown.map_or("", |dialog| title_of(dialog, ui.state.tab));
     let body = match shown {
@@ -74,7 +74,12 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Recap) => recap::recap(ui),
         Some(Dialog::Edit) => html! {
-            <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} />
+            <Editor
+                player={player.clone()}
+                close={close.clone()}
+                draft={(*draft).clone()}
+                dropped={dropped.clone()}
+            />
         },
         Some(Dialog::Share) => share_body(ui, share_code),
         Some(Dialog::Recordings) => {
@@ -97,7 +102,9 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             aria-labelledby={label_id(title)}
             {oncancel}
             {onclose}
-            {onclick}
+            onpointerdown={backdrop.onpointerdown}
+            onpointerup={backdrop.onpointerup}
+            onclick={backdrop.onclick}
         >
             if shown != Some(Dialog::Palette) {
                 { title_bar(title, &close) }

@@ -76,17 +76,53 @@ pub(super) fn on_closed_by_browser(
     })
 }
 
-pub(super) fn on_backdrop_click(
-    dialog_ref: &NodeRef,
-    close: &Callback<()>,
-) -> Callback<MouseEvent> {
+/// The handlers that close the dialog when its backdrop is clicked.
+pub(super) struct BackdropHandlers {
+    pub(super) onpointerdown: Callback<PointerEvent>,
+    pub(super) onpointerup: Callback<PointerEvent>,
+    pub(super) onclick: Callback<MouseEvent>,
+}
+
+/// Closes the dialog on a click that begins and ends on the backdrop.
+///
+/// The browser also reports a drag between the contents and the backdrop, such as a text selection,
+/// as a click on the backdrop.
+#[hook]
+pub(super) fn use_backdrop(dialog_ref: &NodeRef, close: &Callback<()>) -> BackdropHandlers {
+    let is_drag = use_mut_ref(|| false);
+
+    let onpointerdown = {
+        let dialog_ref = dialog_ref.clone();
+        let is_drag = Rc::clone(&is_drag);
+        Callback::from(move |event: PointerEvent| {
+            *is_drag.borrow_mut() = !is_on_backdrop(&event, &dialog_ref);
+        })
+    };
+    let onpointerup = {
+        let dialog_ref = dialog_ref.clone();
+        let is_drag = Rc::clone(&is_drag);
+        Callback::from(move |event: PointerEvent| {
+            *is_drag.borrow_mut() |= !is_on_backdrop(&event, &dialog_ref);
+        })
+    };
+
     let dialog_ref = dialog_ref.clone();
     let close = close.clone();
-    Callback::from(move |event: MouseEvent| {
-        // A click on the backdrop has the `<dialog>` element itself as its target.
-        let target = event.target_dyn_into::<web_sys::Element>();
-        if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
+    let onclick = Callback::from(move |event: MouseEvent| {
+        if !is_drag.take() && is_on_backdrop(&event, &dialog_ref) {
             close.emit(());
         }
-    })
+    });
+
+    BackdropHandlers {
+        onpointerdown,
+        onpointerup,
+        onclick,
+    }
+}
+
+/// Returns whether the target of `event` is the `<dialog>` element itself, as on the backdrop.
+fn is_on_backdrop(event: &MouseEvent, dialog_ref: &NodeRef) -> bool {
+    let target = event.target_dyn_into::<web_sys::Element>();
+    target.is_some() && target == dialog_ref.cast::<web_sys::Element>()
 }

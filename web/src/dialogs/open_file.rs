@@ -1,5 +1,6 @@
 //! Opens recordings, and files that are dropped on the page.
 
+use raftworks_scenario::recording::Recording;
 use raftworks_view::app::state::Dialog;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -47,46 +48,58 @@ pub(super) fn use_recording_opener(
     (open, (*error).clone())
 }
 
-/// Opens a dropped `.raft` file as a scenario, and any other file as a recording, because bug
-/// trackers make people rename their attachments.
+/// Opens a dropped file as a scenario or a recording. The editor takes it instead while it is open.
 #[hook]
 pub(super) fn use_dropped_file_opener(
     player: &Player,
+    shown: Option<Dialog>,
     dropped: Option<&web_sys::File>,
     open_recording: &Callback<Source>,
 ) {
     let player = player.clone();
     let open_recording = open_recording.clone();
-    use_effect_with(dropped.cloned(), move |dropped| match dropped.clone() {
-        Some(file) if has_extension(&file, "raft") => {
-            wasm_bindgen_futures::spawn_local(open_scenario_file(player, file));
+    use_effect_with(dropped.cloned(), move |dropped| {
+        if let Some(file) = dropped.clone()
+            && shown != Some(Dialog::Edit)
+        {
+            wasm_bindgen_futures::spawn_local(open_dropped_file(player, file, open_recording));
         }
-        Some(file) => open_recording.emit(Source::File(file)),
-        None => {}
     });
 }
 
-fn has_extension(file: &web_sys::File, wanted: &str) -> bool {
-    file.name()
-        .rsplit_once('.')
-        .is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
-}
-
-/// Opens a scenario file in Explore. If it is invalid, reports why and leaves the run unchanged.
-async fn open_scenario_file(player: Player, file: web_sys::File) {
-    // One byte more than the limit is enough for the parser to reject the file.
-    let limit = raftworks_scenario::MAX_TEXT_BYTES as f64 + 1.0;
-    let start = file.slice_with_f64_and_f64(0.0, limit).ok();
-    let bytes = match start {
-        Some(start) => platform::read_file(&start).await,
-        None => None,
+/// Opens a file according to its contents, because bug trackers make people rename their
+/// attachments. If it is invalid, reports why and leaves the run unchanged.
+async fn open_dropped_file(player: Player, file: web_sys::File, open_recording: Callback<Source>) {
+    let text = match read_start(&file).await {
+        Ok(text) => text,
+        Err(message) => return player.notify(message),
     };
-    let Some(bytes) = bytes else {
-        return player.notify(t!("recording-error-read").to_owned());
-    };
+    if Recording::is_recording(&text) {
+        return open_recording.emit(Source::File(file));
+    }
 
-    match player.open_text(&String::from_utf8_lossy(&bytes)) {
+    match player.open_text(&text) {
         Ok(()) => player.autoplay(),
         Err(error) => player.notify(t!("player-dropped-scenario", name = file.name(), error)),
     }
+}
+
+/// Reads `file` up to one byte beyond the size limit of a scenario, which is enough for the parser
+/// to reject it. Returns an error message unless it holds text.
+pub(super) async fn read_start(file: &web_sys::File) -> Result<String, String> {
+    let limit = raftworks_scenario::MAX_TEXT_BYTES as f64 + 1.0;
+    let bytes = match file.slice_with_f64_and_f64(0.0, limit) {
+        Ok(start) => platform::read_file(&start).await,
+        Err(_) => None,
+    };
+    let Some(bytes) = bytes.filter(|bytes| !bytes.contains(&0)) else {
+        return Err(t!("editor-file-unreadable").to_owned());
+    };
+
+    let text = String::from_utf8_lossy(&bytes);
+    let text = text.trim_start_matches('\u{feff}');
+    if text.trim().is_empty() {
+        return Err(t!("editor-file-empty", name = file.name()));
+    }
+    Ok(text.to_owned())
 }

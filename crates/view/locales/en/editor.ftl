@@ -7,7 +7,6 @@ editor-your-answer = your answer
 editor-right-answer = correct answer
 editor-title = Scenario editor
 editor-hint = A scenario describes a cluster, the faults to inject and the expected results. Edit this scenario, paste a different one or open a file.
-editor-my-run = Export current run:
 editor-field = Scenario source
 editor-may-follow = Completions
 editor-nothing-follows = Completions appear here. Press Ctrl + Space to insert the first one.
@@ -23,8 +22,16 @@ editor-format-title = Format the scenario source
 editor-save = Save file
 editor-save-title = Download this scenario as a file
 editor-load = Open file…
-editor-as-scenario = As a scenario
-editor-as-scenario-title = Replace the editor's contents with the current run, including its seed and your actions
+editor-file-empty = { $name } is empty.
+editor-file-is-recording = { $name } is a recording. To watch it, close the editor and drop it on the page.
+editor-replace-question = Replace your unsaved edits with { $name }?
+editor-replace = Replace
+editor-replace-title = Discard the editor's text and show the file
+editor-keep = Keep my edits
+editor-keep-title = Do not open the file
+editor-outdated = These are your earlier edits. The run has changed since you made them.
+editor-show-run = Discard edits and show the run
+editor-show-run-title = Replace the editor's text with the current scenario and your actions
 editor-errors =
     { $count ->
         [one] One error: { $error }.

@@ -1,10 +1,7 @@
-//! Status messages, help text and file names of the scenario editor.
+//! Status messages and help text of the scenario editor.
 
 use super::EditorView;
 use crate::t;
-
-/// File name for a downloaded scenario.
-pub const SCENARIO_FILE: &str = "scenario.raft";
 
 /// Returns the editor's status line: the number of parse errors, and the first of them.
 pub fn status(view: &EditorView) -> String {

@@ -3,8 +3,12 @@
 //! The parser reports positions as lines and characters, whereas browsers count UTF-16 code units.
 //! This module converts between the two.
 //!
+//! - `draft`: the text that the editor opens with.
+//! - `file`: the name of a saved file.
 //! - `labels`: status messages and help text.
 
+pub mod draft;
+pub mod file;
 pub mod labels;
 
 use std::ops::Range;
@@ -58,14 +62,15 @@ impl Segment {
 /// assert_eq!(view.errors[0].line, 2);
 /// ```
 pub fn editor(text: &str) -> EditorView {
-    let errors = Scenario::check(text);
+    let (errors, has_initial_logs) = match Scenario::parse(text) {
+        Ok(scenario) => (Vec::new(), !scenario.cluster.logs.is_empty()),
+        Err(_) => (Scenario::check(text), false),
+    };
     let lines = text
         .split('\n')
         .zip(1..)
         .map(|(line, number)| segments(line, number, &errors))
         .collect();
-    let has_initial_logs =
-        Scenario::parse(text).is_ok_and(|scenario| !scenario.cluster.logs.is_empty());
     EditorView {
         errors,
         has_initial_logs,

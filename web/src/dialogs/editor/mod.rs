@@ -4,18 +4,19 @@
 //! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
 //! error list and the action buttons. Parsing and formatting are left to the simulator.
 
+mod files;
+mod state;
+
 use std::rc::Rc;
 
 use raftworks_scenario::replay::export::as_scenario;
-use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, format};
-use raftworks_view::editor::{
-    EditorView, Segment, completion_suffix, completions, editor, error_range_utf16, labels,
-};
+use raftworks_scenario::{Scenario, format};
+use raftworks_view::editor::{EditorView, Segment, completions, editor, labels};
 use raftworks_view::t;
-use wasm_bindgen::JsCast;
-use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use self::files::{open_button, replace_question, save_button, use_dropped_file};
+use self::state::{Contents, EditorState, use_editor_state};
 use super::draft::Draft;
 use crate::components::{button, button_if};
 use crate::platform::{self, label_id};
@@ -34,95 +35,21 @@ pub(crate) struct EditorProps {
     pub close: Callback<()>,
     /// Edits from an earlier opening of the dialog.
     pub draft: Draft,
+    /// The file that was last dropped on the page.
+    pub dropped: Option<web_sys::File>,
 }
 
-/// Handle to the text area and the editor state derived from it.
-#[derive(Clone, PartialEq)]
-struct EditorState {
-    area: NodeRef,
-    contents: UseStateHandle<Contents>,
-    error_message: UseStateHandle<Option<String>>,
-}
-
-/// The contents of the text area, as of the last [`EditorState::sync`].
-#[derive(PartialEq)]
-struct Contents {
-    text: Rc<str>,
-    /// The cursor's position, in UTF-16 code units.
-    cursor: u32,
-}
-
-impl EditorState {
-    fn area(&self) -> Option<HtmlTextAreaElement> {
-        self.area.cast::<HtmlTextAreaElement>()
-    }
-
-    fn text(&self) -> String {
-        self.area().map_or_else(String::new, |area| area.value())
-    }
-
-    /// Copies the text and cursor position from the DOM into the component state.
-    fn sync(&self) {
-        if let Some(area) = self.area() {
-            let cursor = area.selection_end().ok().flatten().unwrap_or(0);
-            let text = area.value();
-            if *text != *self.contents.text {
-                self.error_message.set(None);
-            }
-            self.contents.set(Contents {
-                text: text.into(),
-                cursor,
-            });
-        }
-    }
-
-    /// Replaces a range as if the user had typed `text`, which preserves the browser's undo
-    /// history.
-    fn replace(&self, from: u32, to: u32, text: &str) {
-        if let Some(area) = self.area() {
-            let _ = area.focus();
-            let _ = area.set_selection_range(from, to);
-            if !platform::insert_text(text) {
-                let _ = area.set_range_text(text);
-            }
-            self.sync();
-        }
-    }
-
-    fn replace_all(&self, text: &str) {
-        // The browser clamps the range to the length of the text.
-        self.replace(0, u32::MAX, text);
-    }
-
-    fn select_error(&self, error: &ParseError) {
-        if let Some(area) = self.area() {
-            let (from, to) = error_range_utf16(&area.value(), error);
-            let _ = area.focus();
-            let _ = area.set_selection_range(from, to);
-            self.sync();
-        }
-    }
-
-    /// Inserts the remainder of the completion `word` at the cursor.
-    fn complete(&self, word: &str) {
-        let Contents { text, cursor } = &*self.contents;
-        let rest = completion_suffix(&completions(text, *cursor), word);
-        self.replace(*cursor, *cursor, &rest);
-    }
+/// Returns the current run as a scenario: its text, followed by the user's actions.
+pub(super) fn run_text(player: &Player) -> String {
+    let source = player.scenario_text();
+    player.with(|run, _| as_scenario(&source, run))
 }
 
 /// The scenario editor component.
 #[component]
 pub(crate) fn Editor(props: &EditorProps) -> Html {
-    let state = EditorState {
-        area: use_node_ref(),
-        contents: use_state_eq(|| Contents {
-            text: Rc::from(""),
-            cursor: 0,
-        }),
-        error_message: use_state_eq(|| None),
-    };
-    use_initial_text(&state, props);
+    let state = use_editor_state(&props.draft, &props.player);
+    use_dropped_file(&state, props.dropped.as_ref());
     let view = use_memo(Rc::clone(&state.contents.text), |text| editor(text));
     let announcement = use_announcement(&view);
     let run = on_run(&state, props);
@@ -135,12 +62,13 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                     <><a href={page} target="_blank" rel="noopener">{ text }</a>{ " " }</>
                 }) }
             </p>
+            if *state.is_outdated {
+                { outdated_notice(&state) }
+            }
             <div class="editor-box">
                 <div class="editor-sheet">
-                    <pre class="editor-marks" aria-hidden="true" translate="no">
-                        { for view.lines.iter().map(|line| marked_line(line)) }
-                    </pre>
-                    { text_area(&state, props, &run) }
+                    <Marks view={Rc::clone(&view)} />
+                    { text_area(&state, &run) }
                 </div>
             </div>
             { completion_list(&state) }
@@ -152,28 +80,23 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 if let Some(message) = &*state.error_message {
                     <p class="notice" data-part="scenario-error">{ message }</p>
                 }
+                { replace_question(&state) }
             </div>
             { action_buttons(&state, &view, run) }
-            { export_button(&state, props) }
         </div>
     }
 }
 
-#[hook]
-fn use_initial_text(state: &EditorState, props: &EditorProps) {
+/// Renders the line above a draft that no longer fits the run.
+fn outdated_notice(state: &EditorState) -> Html {
     let state = state.clone();
-    let player = props.player.clone();
-    let draft = props.draft.clone();
-
-    use_effect_with((), move |()| {
-        let original = player.scenario_text();
-        let text = draft.edits_for(&original).unwrap_or(original);
-        if let Some(area) = state.area() {
-            area.set_value(&text);
-            let _ = area.set_selection_range(0, 0);
-            state.sync();
-        }
-    });
+    let show_run = Callback::from(move |()| state.show_run());
+    html! {
+        <div class="editor-notice" data-part="outdated-draft">
+            <p>{ t!("editor-outdated") }</p>
+            { button(t!("editor-show-run"), "show-run", t!("editor-show-run-title"), show_run) }
+        </div>
+    }
 }
 
 fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
@@ -182,29 +105,32 @@ fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
     let close = props.close.clone();
     let draft = props.draft.clone();
 
-    Callback::from(move |()| match player.open_text(&state.text()) {
-        Ok(()) => {
-            player.autoplay();
-            draft.clear();
-            close.emit(());
-        }
-        Err(error) => {
-            state.select_error(&error);
-            state.error_message.set(Some(error.to_string()));
+    Callback::from(move |()| {
+        let text = state.text();
+        // The draft belongs to the run that is about to be replaced, so it is cleared first.
+        let opened = Scenario::parse(&text).and_then(|_| {
+            draft.set(None);
+            player.open_text(&text)
+        });
+
+        match opened {
+            Ok(()) => {
+                player.autoplay();
+                close.emit(());
+            }
+            Err(error) => {
+                state.select_error(&error);
+                state.error_message.set(Some(error.to_string()));
+            }
         }
     })
 }
 
 /// Renders the text area, which saves the draft on each `input` event.
-fn text_area(state: &EditorState, props: &EditorProps, run: &Callback<()>) -> Html {
+fn text_area(state: &EditorState, run: &Callback<()>) -> Html {
     let oninput = {
         let state = state.clone();
-        let player = props.player.clone();
-        let draft = props.draft.clone();
-        Callback::from(move |_: InputEvent| {
-            state.sync();
-            draft.save(player.scenario_text(), state.text());
-        })
+        Callback::from(move |_: InputEvent| state.record_edit())
     };
     let onkeydown = on_key(state, run);
 
@@ -232,10 +158,31 @@ fn text_area(state: &EditorState, props: &EditorProps, run: &Callback<()>) -> Ht
     }
 }
 
-/// Renders a line of the layer that underlines errors. The style sheet numbers it.
+/// Properties of [`Marks`].
+#[derive(Properties, PartialEq)]
+struct MarksProps {
+    view: Rc<EditorView>,
+}
+
+/// The layer that underlines errors. It is a component, so that moving the cursor does not render
+/// every line again.
+#[component]
+fn Marks(props: &MarksProps) -> Html {
+    html! {
+        <pre class="editor-marks" aria-hidden="true" translate="no">
+            { for props.view.lines.iter().map(|line| marked_line(line)) }
+        </pre>
+    }
+}
+
+/// Renders a line of [`Marks`]. The style sheet numbers it.
 fn marked_line(segments: &[Segment]) -> Html {
     let segment = |Segment { text, is_error }: &Segment| {
-        html! { <span class={is_error.then_some("wrong")}>{ text }</span> }
+        if *is_error {
+            html! { <span class="wrong">{ text }</span> }
+        } else {
+            html! { { text } }
+        }
     };
     html! { <span class="editor-line">{ for segments.iter().map(segment) }</span> }
 }
@@ -336,12 +283,6 @@ fn action_buttons(state: &EditorState, view: &EditorView, run: Callback<()>) -> 
             Err(error) => state.select_error(&error),
         })
     };
-    let save = {
-        let state = state.clone();
-        Callback::from(move |()| {
-            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.text());
-        })
-    };
 
     html! {
         <div class="actions">
@@ -353,68 +294,8 @@ fn action_buttons(state: &EditorState, view: &EditorView, run: Callback<()>) -> 
                 t!("editor-format-title"),
                 reformat,
             ) }
-            { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
-            <label class="button file"><span>{ t!("editor-load") }</span>
-                <input
-                    type="file"
-                    class="hidden"
-                    accept=".raft,text/plain"
-                    onchange={on_file_selected(state)}
-                />
-            </label>
+            { save_button(state) }
+            { open_button(state) }
         </div>
     }
-}
-
-/// Renders the button that exports the current run as a scenario.
-fn export_button(state: &EditorState, props: &EditorProps) -> Html {
-    let state = state.clone();
-    let player = props.player.clone();
-    let as_text = Callback::from(move |()| {
-        let saved = player.with(|run, _| as_scenario(run));
-        state.replace_all(&saved.text);
-    });
-
-    html! {
-        <div class="actions">
-            <span class="quiet">{ t!("editor-my-run") }</span>
-            { button(t!("editor-as-scenario"), "run-as-text", t!("editor-as-scenario-title"), as_text) }
-        </div>
-    }
-}
-
-/// Returns a handler that loads the selected file into the editor.
-fn on_file_selected(state: &EditorState) -> Callback<Event> {
-    let state = state.clone();
-    Callback::from(move |event: Event| {
-        let selected = event
-            .target_dyn_into::<HtmlInputElement>()
-            .and_then(|input| input.files()?.get(0));
-        let Some(file) = selected else {
-            return;
-        };
-
-        let state = state.clone();
-        wasm_bindgen_futures::spawn_local(async move {
-            match read_file(&file).await {
-                Ok(text) => state.replace_all(&text),
-                Err(message) => state.error_message.set(Some(message)),
-            }
-        });
-    })
-}
-
-/// Reads a scenario file. Returns an error message if it is too large or unreadable.
-async fn read_file(file: &web_sys::File) -> Result<String, String> {
-    let bytes = file.size() as u64;
-    let max_bytes = MAX_TEXT_BYTES as u64;
-    if bytes > max_bytes {
-        return Err(t!("editor-file-too-large", bytes, limit = max_bytes));
-    }
-
-    wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text())
-        .await
-        .ok()
-        .and_then(|text| text.as_string())
-        .ok_or_else(|| t!("editor-file-unreadable").to_owned())
 }
