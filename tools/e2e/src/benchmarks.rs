@@ -38,6 +38,10 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
     browser.load(&server.url(EXPLORE))?;
     browser.wait_ready()?;
+    bench_editor(&browser)?;
+
+    browser.load(&server.url(EXPLORE))?;
+    browser.wait_ready()?;
     let five_servers = busy_scenario(5, LAN_TIMING);
     bench_simulation(&browser, &five_servers)?;
 
@@ -86,6 +90,21 @@ fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
 
     times.sort_by(f64::total_cmp);
     Ok(times[RUNS / 2])
+}
+
+/// Measures how long the scenario editor blocks the page with a run of 2,000 actions.
+fn bench_editor(browser: &Browser<'_>) -> TestResult {
+    // Download the editor's module first.
+    browser.press(&["e"])?;
+    browser.wait_for("[data-part=scenario-text]")?;
+    browser.press(&["Escape"])?;
+
+    let times = browser.run(include_str!("scripts/bench_editor.js"))?;
+    for task in ["open", "format", "load"] {
+        let time_ms = times[task].as_f64().ok_or("the editor was not measured")?;
+        print_result(&format!("editor, {task} 2,000 lines"), time_ms, "ms");
+    }
+    Ok(())
 }
 
 fn bench_simulation(browser: &Browser<'_>, scenario: &str) -> TestResult {

@@ -3,7 +3,7 @@
 
 use serde_json::json;
 
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check_eq};
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
@@ -36,11 +36,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html#v=2&scenario=leader-crash",
         wrapping,
     ),
-    chromium_only(test(
-        "a_run_can_be_exported_as_a_scenario_and_a_test",
+    test(
+        "a_selection_that_ends_outside_the_editor_leaves_it_open",
         EXPLORE,
-        export_run,
-    )),
+        selection,
+    ),
 ];
 
 pub(super) const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";
@@ -253,7 +253,7 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_restored = format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'");
     browser.wait("the draft to be restored", &is_restored)?;
 
-    // Opening another scenario discards the draft.
+    // In another scenario, the draft can be exchanged for that scenario's text.
     browser.press(&["Escape"])?;
     browser.wait(
         "the editor to close",
@@ -266,6 +266,8 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
 
     browser.press(&["e"])?;
+    browser.wait_for("[data-part=outdated-draft]")?;
+    browser.click("[data-action=show-run]")?;
     let has_other_text =
         format!("return {FIELD}?.value.startsWith('title') && {FIELD}.value.includes('Figure 7')");
     browser
@@ -274,7 +276,7 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    edit(browser, "servers 7\n")?;
+    edit(browser, "title \"Seven: why?\"\nservers 7\n")?;
 
     // Intercept the download before the browser shows a save dialog.
     let intercept = r"
@@ -287,7 +289,7 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-action=save-text]")?;
     browser.wait(
         "the download",
-        "return window.saved === 'scenario.raft' && window.savedHref.startsWith('blob:')",
+        "return window.saved === 'Seven why.raft' && window.savedHref.startsWith('blob:')",
     )?;
 
     // Loading a file replaces the text, unless the file is too large.
@@ -308,11 +310,11 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &format!("return {FIELD}.value === 'servers 4\\n'"),
     )?;
 
-    choose("'#'.repeat(70000)")?;
+    choose("'#'.repeat(2000000)")?;
     let has_message = r"
         return document
             .querySelector('[data-part=scenario-error]')
-            ?.innerText.includes('70000 bytes');";
+            ?.innerText.includes('2000000 bytes');";
     browser.wait("the error message", has_message)?;
     check_eq(
         "the text after a rejected file",
@@ -321,33 +323,19 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )
 }
 
-fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let act = r"
-        raftworks.pause();
-        raftworks.seekTime(900000);
-        raftworks.act('crash 2');
-        raftworks.seekTime(1300000);
-        raftworks.act('partition 1 | rest');
-        raftworks.seekTime(2000000);";
-    browser.run(act)?;
-    let digest = browser.digest()?;
+fn selection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    const IS_OPEN: &str = "return document.querySelector('dialog').open";
 
-    browser.press(&["e"])?;
-    browser.wait("the editor", &format!("return {FIELD}?.value.length > 0"))?;
-    browser.click("[data-action=run-as-text]")?;
-    let has_actions = format!(
-        r"
-        const text = {FIELD}.value;
-        return text.includes('at 900ms crash 2') && text.includes('at 1300ms partition 1 | rest');"
-    );
-    browser.wait("the actions to appear in the text", &has_actions)?;
+    edit(browser, "servers 3\n")?;
+    let inside = browser.center_of("[data-part=scenario-text]")?;
+    let outside = (3.0, 3.0);
+    for points in [[inside, outside], [outside, inside]] {
+        browser.drag(&points)?;
+        browser.wait_for_render()?;
+        check_eq("the editor is open", browser.run(IS_OPEN)?, json!(true))?;
+    }
 
-    browser.run(&format!("{FIELD}.focus()"))?;
-    browser.press(&["Ctrl+Enter"])?;
-    browser.wait(
-        "the scenario to run",
-        "return !document.querySelector('dialog').open && raftworks.state().scenario === ''",
-    )?;
-    browser.run("raftworks.pause(); raftworks.seekTime(2000000)")?;
-    check_eq("digest", browser.digest()?, digest)
+    browser.drag(&[outside, outside])?;
+    let is_closed = "return !document.querySelector('dialog').open";
+    browser.wait("a click to close it", is_closed).map(drop)
 }

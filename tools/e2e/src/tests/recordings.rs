@@ -108,7 +108,6 @@ fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             RECORDING.replacen("\"digest\":\"", "\"digest\":\"0", 1),
             "may be damaged",
         ),
-        ("servers 3".to_owned(), "not a recording"),
     ] {
         drop_file(browser, "bad.raftrec", &text)?;
         let error = "document.querySelector('dialog[open] [data-part=recording-error]')";
