@@ -65,10 +65,13 @@
     location.reload();
   };
 
-  // The app saves Explore's run when the page unloads, and that run may have caused the crash. This
-  // listener is added after the app's, so it has the last word.
+  // This tab's run may have caused the crash. It stays among the saved runs.
   const startOverAt = (link) => {
-    addEventListener("pagehide", () => sessionStorage.removeItem("raftworks-explore"));
+    try {
+      sessionStorage.removeItem("raftworks-session");
+    } catch {
+      // Storage is disabled.
+    }
     reloadAt(link);
   };
 

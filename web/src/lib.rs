@@ -90,7 +90,7 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
 /// Opens the run in the URL, or else the first screen, and returns the initial UI state.
 fn open_playground(player: &Player) -> AppState {
     let fragment = platform::fragment();
-    player.load_session();
+    player.keep_runs_in_browser();
 
     if fragment.is_empty() {
         tabs::enter(player, Tab::Learn);

@@ -39,6 +39,8 @@ mod rewind;
 #[cfg(target_arch = "wasm32")]
 mod routes;
 #[cfg(target_arch = "wasm32")]
+mod saved_runs;
+#[cfg(target_arch = "wasm32")]
 mod screen_readers;
 #[cfg(target_arch = "wasm32")]
 mod session;

@@ -315,7 +315,8 @@ async fn an_action_resumes_playback_unless_the_user_has_stopped_it() {
 
     // These keys pause, step and seek.
     for keys in [&[][..], &[" ", " "], &["ArrowRight"], &["End"]] {
-        page.reload().await;
+        let link = page.api("link()").await;
+        page.api(&format!("open({link})")).await;
         assert!(says_paused(&page));
         for key in keys {
             page.press(key).await;

@@ -4,6 +4,7 @@
 use std::fmt::Debug;
 use std::time::{Duration, Instant};
 
+use fantoccini::Client;
 use fantoccini::actions::{
     Actions, InputSource, KeyAction, KeyActions, MOUSE_BUTTON_LEFT, MouseActions, PointerAction,
     TouchActions,
@@ -79,6 +80,25 @@ impl<'a> Browser<'a> {
         )?;
         self.navigate("about:blank")?;
         self.navigate(url)
+    }
+
+    /// Reloads the page, and waits until the playground is ready.
+    pub(crate) fn reload(&self) -> TestResult {
+        self.session.call(Client::refresh)?;
+        self.wait_ready()
+    }
+
+    /// Opens `url` in a second browser tab, runs `steps` there, and closes it again.
+    pub(crate) fn open_window(&self, url: &str, steps: impl FnOnce() -> TestResult) -> TestResult {
+        let first = self.session.call(Client::window)?;
+        let second = self.session.call(|client| client.new_window(true))?;
+        self.session
+            .call(|client| client.switch_to_window(second.handle))?;
+
+        let outcome = self.navigate(url).and_then(|()| steps());
+        self.session.call(Client::close_window)?;
+        self.session.call(|client| client.switch_to_window(first))?;
+        outcome
     }
 
     /// Runs a script and returns its result, awaiting it if it is a promise.

@@ -30,6 +30,13 @@ impl PageView {
     }
 
     fn load(&self, browser: &Browser<'_>, server: &TestServer) -> TestResult {
+        // No view depends on the runs that earlier views have saved.
+        let forget_runs = r"
+            if (origin !== 'null') addEventListener('pagehide', () => {
+                for (const key of Object.keys(localStorage))
+                    if (key.startsWith('raftworks-run-')) localStorage.removeItem(key);
+            })";
+        browser.run(forget_runs)?;
         browser.load(&server.url(self.path))?;
         browser.wait_ready()?;
         perform(browser, self.script)
@@ -102,6 +109,19 @@ pub(crate) const VIEWS: &[PageView] = &[
         raftworks.act('campaign 2');
         raftworks.seekTime(400000);
         await there('[data-command=next-challenge]');",
+    ),
+    view(
+        "saved-runs",
+        EXPLORE,
+        r#"
+        raftworks.act('crash 2');
+        raftworks.open('title "A scenario with a title that is far too long for the menu"');
+        raftworks.open('title "Two partitions"\nservers 3');
+        raftworks.act('partition 1 | 2 3');
+        await there('[data-part=history]');
+        await until(() => document.querySelector('[data-menu=title]').innerText.includes('Two'));
+        await press('[data-menu=title] > summary');
+        await until(() => document.querySelectorAll('[data-part=saved-run]').length === 3);"#,
     ),
     view(
         "explore",

@@ -78,11 +78,7 @@ pub fn App(props: &AppProps) -> Html {
         })
     };
 
-    let ui = UiContext {
-        player: props.player.clone(),
-        state: Rc::clone(&store.0),
-        run,
-    };
+    let ui = UiContext::new(props.player.clone(), Rc::clone(&store.0), run);
     let status = html! { <StatusBar ..ui.clone() /> };
     let content = match &ui.state.embedding {
         None => html! { <Playground ..ui /> },

@@ -1,4 +1,4 @@
-//! The menu behind the cluster's title in Explore: other clusters, scenarios and the challenges.
+//! The menu behind the cluster's title in Explore: other clusters, the saved runs and the challenges.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::sandbox::CLUSTER_SIZES;
@@ -39,6 +39,7 @@ pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
             <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
             if ui.player.live().is_none() {
                 { group("sizes", t!("player-new-cluster"), sizes.collect()) }
+                { ui.saved_runs.clone() }
                 { group("challenges", t!("challenge-list"), challenge_buttons.collect()) }
             }
         </>

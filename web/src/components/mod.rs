@@ -47,9 +47,21 @@ pub struct UiContext {
     pub state: Rc<AppState>,
     /// Executes a command.
     pub run: Callback<UiCommand>,
+    /// The list of saved runs for the title's menu, once its code has been downloaded.
+    pub saved_runs: Html,
 }
 
 impl UiContext {
+    /// Creates a context without the list of saved runs.
+    pub fn new(player: Player, state: Rc<AppState>, run: Callback<UiCommand>) -> UiContext {
+        UiContext {
+            player,
+            state,
+            run,
+            saved_runs: Html::default(),
+        }
+    }
+
     /// Returns whether the current tab and its run offer `command`.
     pub fn offers(&self, command: &UiCommand) -> bool {
         command.is_available(self.state.is_recording())

@@ -4,17 +4,16 @@
 //! Playback pauses while a dialog is open.
 
 mod answers;
-mod draft;
 mod editor;
 mod help;
 mod modal;
 mod open_file;
 mod palette;
 mod recap;
+mod run_file;
 mod share;
 mod table_of_contents;
 
-use draft::Draft;
 use editor::Editor;
 use help::help;
 use modal::{on_closed_by_browser, on_escape, use_backdrop, use_modal};
@@ -23,6 +22,7 @@ use palette::CommandPalette;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::t;
+pub(crate) use run_file::save_run_file;
 use share::ShareDialog;
 use table_of_contents::Contents;
 use yew::prelude::*;
@@ -52,7 +52,6 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     } = props;
     let player = &ui.player;
     let dialog_ref = use_node_ref();
-    let draft = use_state(Draft::default);
 
     let open = ui
         .run
@@ -77,7 +76,6 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             <Editor
                 player={player.clone()}
                 close={close.clone()}
-                draft={(*draft).clone()}
                 dropped={dropped.clone()}
             />
         },
@@ -137,6 +135,8 @@ fn share_body(ui: &UiContext, share_code: &Html) -> Html {
         share::recording(&ui.player)
     } else if ui.player.live().is_some() {
         ui.live_part(LivePart::Share).unwrap_or_default()
+    } else if ui.player.is_too_long_for_link() {
+        share::as_file(&ui.player)
     } else {
         html! { <ShareDialog ..ui.clone() /> }
     }

@@ -8,8 +8,10 @@ use raftworks_view::recording::examples;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::components::UiContext;
+use super::editor::run_text;
+use super::run_file::save_scenario;
 use crate::components::copied_link::{CopiedLink, snippet};
+use crate::components::{UiContext, button};
 use crate::player::Player;
 
 /// The share dialog: links and embed code for the current state.
@@ -61,6 +63,21 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
             { snippet(t!("page-link-from-start"), "link-from-start", start_link) }
             { snippet(t!("page-embed-code"), "embed-code", element) }
             { snippet(t!("page-iframe-code"), "frame-code", iframe) }
+        </div>
+    }
+}
+
+/// Renders the share dialog of a run that is too long for a link.
+pub(super) fn as_file(player: &Player) -> Html {
+    let player = player.clone();
+    let save = Callback::from(move |()| {
+        let title = player.read(|playback| playback.work.title.clone());
+        save_scenario(&title, &run_text(&player));
+    });
+    html! {
+        <div class="share-form">
+            <p data-part="no-link">{ t!("page-too-long-for-link") }{ " " }{ t!("runs-share-file") }</p>
+            <div class="actions">{ button(t!("runs-save-file"), "save-run", "", save) }</div>
         </div>
     }
 }

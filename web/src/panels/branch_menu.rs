@@ -16,8 +16,8 @@ const MAX_DEPTH: usize = 4;
 #[component]
 pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let list = use_player(player, |player, run, _| {
-        player.read(|playback| branches(&playback.tree, run))
+    let list = use_player(player, |player, _, _| {
+        player.read(|playback| branches(&playback.work.tree))
     });
     if list.len() < 2 {
         return Html::default();
@@ -56,7 +56,7 @@ fn branch_row(ui: &UiContext, branch: &BranchView) -> Html {
     let remove = {
         let player = ui.player.clone();
         Callback::from(move |()| {
-            player.update(|playback| playback.tree.remove(id));
+            player.update(|playback| playback.work.tree.delete(id));
         })
     };
 

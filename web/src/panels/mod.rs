@@ -4,6 +4,7 @@
 //!
 //! To add a panel, create its module, and add a `Panel` variant and its match arm in [`panel`].
 
+mod alerts;
 mod branch_menu;
 mod canvas;
 mod controls;
@@ -15,12 +16,14 @@ mod inspector;
 mod members;
 mod operations;
 mod properties;
+mod saved_runs;
 mod sequence;
 mod state;
 mod steps;
 mod upcoming;
 pub(crate) mod virtual_list;
 
+pub(crate) use alerts::Alerts;
 pub(crate) use branch_menu::BranchMenu;
 use events::EventList;
 pub(crate) use faults::Faults;
@@ -29,6 +32,7 @@ pub(crate) use inspector::Inspector;
 use members::MembersForm;
 use operations::OperationsPanel;
 use raftworks_view::app::state::Panel;
+pub(crate) use saved_runs::{LatestRun, SavedRunList};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
 pub(crate) use steps::step_list;

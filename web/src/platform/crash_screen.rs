@@ -4,7 +4,7 @@
 use std::panic::PanicHookInfo;
 
 use js_sys::{Function, Reflect};
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 
 use super::window;
 
@@ -28,15 +28,16 @@ pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
     call_guard("offer", &lines.unwrap_or_default());
 }
 
-fn call_guard(method: &str, text: &str) {
-    let Some(window) = window() else { return };
-    let Ok(guard) = Reflect::get(&window, &"raftworksGuard".into()) else {
-        return;
-    };
+/// Returns whether the crash guard has stopped the application.
+pub fn has_crashed() -> bool {
+    call_guard("isDown", "").is_some_and(|is_down| is_down.is_truthy())
+}
 
-    if let Ok(function) = Reflect::get(&guard, &method.into())
-        && let Some(function) = function.dyn_ref::<Function>()
-    {
-        let _ = function.call1(&guard, &text.into());
-    }
+fn call_guard(method: &str, text: &str) -> Option<JsValue> {
+    let guard = Reflect::get(window()?.as_ref(), &"raftworksGuard".into()).ok()?;
+    let function = Reflect::get(&guard, &method.into()).ok()?;
+    function
+        .dyn_ref::<Function>()?
+        .call1(&guard, &text.into())
+        .ok()
 }

@@ -18,9 +18,11 @@ mod storage;
 mod url;
 mod workers;
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 pub use animation_frame::FrameScheduler;
 pub use color_theme::{custom_properties, cycle_theme, on_system_theme, set_theme, theme};
-pub use crash_screen::{report_panic, set_recovery_link, set_unsaved_file};
+pub use crash_screen::{has_crashed, report_panic, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
 pub use files::{read_file, save_text};
@@ -38,11 +40,12 @@ pub use labels::label_id;
 pub use media_queries::{has_coarse_pointer, prefers_reduced_motion};
 pub use observers::{SizeWatcher, VisibilityWatcher, on_render};
 pub use storage::{
-    BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, finished_key, load, load_for_session, remove,
-    store, store_for_session, try_store,
+    BrowserStorage, CHAPTER_KEY, Storage, finished_key, load, on_storage_full, remove, store,
+    try_store,
 };
 pub use url::{
-    fragment, import_url, navigate, open_tab, playground_url, query, set_fragment, site_url,
+    fragment, history_state, import_url, navigate, open_tab, playground_url, query, reload,
+    set_fragment, site_url,
 };
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
@@ -161,11 +164,22 @@ pub fn is_hidden() -> bool {
 /// Returns a random seed below one million, short enough to read aloud.
 pub fn random_seed() -> u64 {
     const SEED_LIMIT: u64 = 1_000_000;
+    random_id() % SEED_LIMIT
+}
+
+/// Returns a number that no other browser tab will choose. In native tests, it only counts up.
+pub fn random_id() -> u64 {
+    static NEXT: AtomicU64 = AtomicU64::new(1);
     #[cfg(target_arch = "wasm32")]
-    let bits = getrandom::u64().unwrap_or_else(|_| now_ms() as u64);
-    #[cfg(not(target_arch = "wasm32"))]
-    let bits = now_ms() as u64;
-    bits % SEED_LIMIT
+    if let Ok(bits) = getrandom::u64() {
+        return bits;
+    }
+    NEXT.fetch_add(1, Ordering::Relaxed)
+}
+
+/// Returns the milliseconds since 1970.
+pub fn date_ms() -> u64 {
+    js_sys::Date::now() as u64
 }
 
 /// Copies `text` to the clipboard, and calls `done` with whether that succeeded.

@@ -22,9 +22,9 @@ pub fn query() -> String {
     search.trim_start_matches('?').to_owned()
 }
 
-/// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
+/// Sets the URL's fragment, and the [state](history_state) of its history entry. Pushes a new history entry if `push` is set, and otherwise replaces the
 /// current one.
-pub fn set_fragment(fragment: &str, push: bool) {
+pub fn set_fragment(fragment: &str, state: &str, push: bool) {
     let url = ["#", fragment].concat();
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
@@ -32,10 +32,24 @@ pub fn set_fragment(fragment: &str, push: bool) {
 
     // If the browser rejects the update, the URL simply stays as it is.
     let _ = if push {
-        history.push_state_with_url(&JsValue::NULL, "", Some(&url))
+        history.push_state_with_url(&state.into(), "", Some(&url))
     } else {
-        history.replace_state_with_url(&JsValue::NULL, "", Some(&url))
+        history.replace_state_with_url(&state.into(), "", Some(&url))
     };
+}
+
+/// Returns the state of the current history entry. It is empty if the user has typed the URL, or has
+/// followed a link to it.
+pub fn history_state() -> String {
+    let state = window().and_then(|window| window.history().ok()?.state().ok()?.as_string());
+    state.unwrap_or_default()
+}
+
+/// Reloads the page.
+pub fn reload() {
+    if let Some(window) = window() {
+        let _ = window.location().reload();
+    }
 }
 
 /// Returns the playground's URL with this fragment.

@@ -123,6 +123,7 @@ impl Player {
         let last_ms = self.0.frames.borrow_mut().last_frame_ms.take();
         let elapsed_ms = (time_ms - last_ms.unwrap_or(time_ms)).clamp(0.0, MAX_FRAME_MS);
 
+        self.resume_replay();
         self.advance(elapsed_ms);
         self.notify_listeners(elapsed_ms);
         self.redraw_now();

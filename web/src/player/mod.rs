@@ -17,7 +17,7 @@ mod open_run;
 mod playback;
 mod recording;
 mod replay;
-mod session;
+mod saved_runs;
 mod subscribers;
 mod tabs;
 
@@ -34,6 +34,7 @@ use raftworks_view::app::state::{RunKind, UiChange};
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
+pub use saved_runs::{Alert, Loss, MAX_MEGABYTES, MAX_RUNS, SavedRun};
 use subscribers::Change;
 pub use subscribers::{Subscription, UpdateRate};
 
@@ -53,6 +54,10 @@ struct Inner {
     loader: RefCell<replay::Loader>,
     search: RefCell<event_search::SearchState>,
     downloads: Cell<Downloads>,
+    keeper: RefCell<Option<saved_runs::Keeper>>,
+    save_timer: platform::TaskTimer,
+    /// Whether the browser has left the page, to which Back may return.
+    has_left: Cell<bool>,
 }
 
 impl PartialEq for Player {

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use raftworks_scenario::{ParseError, Run, Scenario};
 use raftworks_sim::Time;
-use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
 use raftworks_view::app::state::Tab;
 use raftworks_view::app::{sandbox, share_link};
@@ -32,7 +32,13 @@ impl Player {
 
     /// Opens `scenario` at its start, in the current tab.
     pub fn open_in_current_tab(&self, scenario: Scenario) {
-        let source = ScenarioSource::Text(scenario.to_string());
+        let text = scenario.to_string();
+        self.open_with_text(scenario, text);
+    }
+
+    /// Like [`Player::open_in_current_tab`], with the `text` that links and the editor show.
+    pub fn open_with_text(&self, scenario: Scenario, text: String) {
+        let source = ScenarioSource::Text(text);
         self.open(unplayed(scenario, source), HistoryStep::Open);
     }
 
@@ -40,16 +46,16 @@ impl Player {
     pub fn open_text(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
         self.show_tab(Tab::Explore);
-        let source = ScenarioSource::Text(text.to_owned());
-        self.open(unplayed(scenario, source), HistoryStep::Open);
+        self.open_with_text(scenario, text.to_owned());
+        self.update(|playback| playback.work.is_own_text = true);
         Ok(())
     }
 
     /// Opens the cluster of the first screen, in the current tab.
     pub fn open_introduction(&self) {
         let source = ScenarioSource::Text(scenarios::introduction::TEXT.to_owned());
-        let saved = SavedRun::new(scenarios::introduction::run(), source);
-        self.open(saved, HistoryStep::Open);
+        let new = NewRun::new(scenarios::introduction::run(), source);
+        self.open(new, HistoryStep::Open);
     }
 
     /// Returns whether the current run is that of the first screen.
@@ -80,13 +86,13 @@ impl Player {
 
     /// Closes whatever is shown in place of the current tab's own run.
     fn show_own_run(&self) {
-        self.cancel_replay();
+        self.suspend_replay();
         self.close_recording();
         self.close_live();
     }
 
     /// Switches to `tab`'s own run. An embed has no tabs.
-    fn show_tab(&self, tab: Tab) {
+    pub(super) fn show_tab(&self, tab: Tab) {
         if !self.0.tabs.borrow().is_embed {
             self.switch_tab(tab);
         }
@@ -108,20 +114,20 @@ impl Player {
             Some(Tab::Learn) if is_chapter => Tab::Learn,
             _ => Tab::Explore,
         };
-        self.open_decoded_link(link, tab)
+        self.open_decoded_link(&link, tab)
     }
 
-    fn open_decoded_link(&self, link: ShareLink, tab: Tab) -> Result<(), LinkError> {
+    fn open_decoded_link(&self, link: &ShareLink, tab: Tab) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
 
         self.show_tab(tab);
         let step = self.undoable(HistoryStep::Open);
-        self.update(|playback| playback.open_link(&link, run, step));
-
-        self.replay_to(
-            Position::after(link.moment),
-            Box::new(move |player| player.update(|playback| playback.arrive_at(&link))),
-        );
+        self.update(|playback| playback.open_link(link, run, step));
+        // An embed shows what its author chose, and does not give away what follows.
+        if !self.0.tabs.borrow().is_embed {
+            self.update(Playback::restore_later_actions);
+        }
+        self.resume_replay();
         Ok(())
     }
 
@@ -144,7 +150,7 @@ impl Player {
     fn open_embedded_run(&self, embed: &EmbedSettings) {
         // Errors can be ignored: the link or text was validated when the URL was decoded.
         match (&embed.link, &embed.source) {
-            (Some(link), _) => drop(self.open_decoded_link(link.clone(), Tab::Explore)),
+            (Some(link), _) => drop(self.open_decoded_link(link, Tab::Explore)),
             (_, ScenarioSource::BuiltIn(key)) => self.open_scenario(key),
             (_, ScenarioSource::Text(text)) => drop(self.open_text(text)),
         }
@@ -172,7 +178,7 @@ impl Player {
         self.after_replay(move |player| {
             // The origin becomes `Link` when the replay arrives, and not if it is canceled.
             if !has_link || matches!(player.read(|playback| playback.origin), Origin::Link(_)) {
-                player.replay_to(Position::at(time), Box::new(|_| {}));
+                player.replay_to(Position::at(time));
             }
         });
     }
@@ -191,15 +197,15 @@ impl Player {
 
         let scenario = self.with(|run, _| Arc::clone(run.scenario()));
         let fresh = Run::new(scenario, seed).with_event_index();
-        let source = self.read(|playback| playback.source.clone());
-        self.open(SavedRun::new(fresh, source), HistoryStep::Restart);
+        let source = self.read(|playback| playback.work.source.clone());
+        self.open(NewRun::new(fresh, source), HistoryStep::Restart);
     }
 
     /// Replaces the current tab's run. In Explore, this is a step that the user can undo.
-    fn open(&self, saved: SavedRun, step: HistoryStep) {
+    fn open(&self, new: NewRun, step: HistoryStep) {
         self.show_own_run();
         let step = self.undoable(step);
-        self.update(|playback| playback.replace(saved, step));
+        self.update(|playback| playback.replace(new, step));
     }
 
     /// Returns `step` if the current tab lets the user return to a replaced run.
@@ -210,7 +216,7 @@ impl Player {
 
     /// Returns the key of the current scenario, if it is a built-in one.
     pub fn scenario_key(&self) -> Option<&'static str> {
-        self.read(|playback| match playback.source {
+        self.read(|playback| match playback.work.source {
             ScenarioSource::BuiltIn(key) => Some(key),
             ScenarioSource::Text(_) => None,
         })
@@ -218,17 +224,12 @@ impl Player {
 
     /// Returns the source text of the current scenario.
     pub fn scenario_text(&self) -> String {
-        match self.read(|playback| playback.source.clone()) {
-            // The key was taken from a built-in scenario, so the lookup succeeds.
-            ScenarioSource::BuiltIn(key) => scenarios::find(key)
-                .map_or("", |file| file.text())
-                .to_owned(),
-            ScenarioSource::Text(text) => text,
-        }
+        self.read(|playback| playback.work.source.text().to_owned())
     }
 
     /// Returns a share link that reproduces the current run and position. For a recording, Labs
-    /// or Build, the link only names it. A live cluster links to Build.
+    /// or Build, the link only names it. A live cluster links to Build. For a run that is too
+    /// long for a link, the fragment is empty.
     pub fn link(&self) -> String {
         if self.tab() == Tab::Build || self.live().is_some() {
             return platform::playground_url(&share_link::with_tab(Tab::Build, "", ""));
@@ -241,13 +242,18 @@ impl Player {
             let fragment = [share_link::RECORDING_PARAMETER, "=", name].concat();
             return platform::playground_url(&fragment);
         }
-        platform::playground_url(&self.read(Playback::fragment))
+        platform::playground_url(&self.read(Playback::fragment).unwrap_or_default())
+    }
+
+    /// Returns whether the current run is too long for [`Player::link`].
+    pub fn is_too_long_for_link(&self) -> bool {
+        self.link().ends_with('#')
     }
 }
 
 /// Returns a run of `scenario` with its own seed, before the first event.
-fn unplayed(scenario: Scenario, source: ScenarioSource) -> SavedRun {
+fn unplayed(scenario: Scenario, source: ScenarioSource) -> NewRun {
     let seed = scenario.seed;
     let run = Run::new(Arc::new(scenario), seed).with_event_index();
-    SavedRun::new(run, source)
+    NewRun::new(run, source)
 }

@@ -87,7 +87,10 @@ mod tests {
         player.open_recording(example());
         assert_eq!(player.tab(), Tab::Explore);
         assert!(player.with(|run, at| !run.world().violations().is_empty() && !at.playing));
-        assert_eq!(player.in_explore(|explore| explore.fragment()), before.0);
+        assert_eq!(
+            player.in_tab(Tab::Explore, |explore| explore.fragment()),
+            Some(before.0.clone())
+        );
 
         let recorded = digest(&player);
         player.act(parse_action("crash 2").unwrap());

@@ -4,11 +4,10 @@
 //! A link can point two million events into a run. The replay moves the real playhead, so
 //! the user sees it advance, and canceling leaves the run at the event it has reached.
 
+use super::playback::IMMEDIATE_EVENTS;
 use super::{Change, Playback, Player, Position};
 use crate::platform::{self, TaskTimer};
 
-/// Number of events replayed synchronously, however slow the machine is. Most links need fewer.
-const IMMEDIATE_EVENTS: u64 = 5_000;
 /// Time budget of one slice, in milliseconds.
 pub(crate) const SLICE_MS: f64 = 30.0;
 
@@ -28,17 +27,9 @@ enum Task {
     Recording { percent: u64 },
     /// The current playback is heading for its [seek target](Playback::seek_target).
     Replay {
-        /// Called before `on_end`, if the playhead reaches the target.
-        on_arrival: Continuation,
         /// Called when the replay ends, also if it is canceled.
         on_end: Vec<Continuation>,
     },
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum TaskEnd {
-    Arrived,
-    Canceled,
 }
 
 impl Player {
@@ -61,7 +52,18 @@ impl Player {
 
     /// Stops the current replay at the event that it has reached, and stops loading a recording.
     pub fn cancel_replay(&self) {
-        self.end_task(TaskEnd::Canceled);
+        let is_replay = matches!(self.0.loader.borrow().task, Some(Task::Replay { .. }));
+        if is_replay {
+            self.update(Playback::cancel_restoring);
+        }
+        self.suspend_replay();
+    }
+
+    /// Starts to restore the current run, if it is waiting for that.
+    pub fn resume_replay(&self) {
+        if self.0.loader.borrow().task.is_none() && self.read(Playback::is_restoring) {
+            self.start_replay();
+        }
     }
 
     /// Calls `then` once no replay is in progress, which is usually at once.
@@ -75,7 +77,7 @@ impl Player {
     /// Shows the progress of a recording, and cancels any earlier work. Returns the ID for
     /// [`Player::continue_loading`].
     pub fn begin_loading(&self) -> u64 {
-        self.cancel_replay();
+        self.suspend_replay();
         let mut loader = self.0.loader.borrow_mut();
         loader.task = Some(Task::Recording { percent: 0 });
         loader.last_recording_id += 1;
@@ -93,46 +95,49 @@ impl Player {
         true
     }
 
-    /// Pauses and moves the playhead to `target`, then calls `on_arrival`.
-    pub(super) fn replay_to(&self, target: Position, on_arrival: Continuation) {
-        self.cancel_replay();
+    /// Pauses and moves the playhead to `target`.
+    pub(super) fn replay_to(&self, target: Position) {
+        self.suspend_replay();
         self.pause();
-
-        let on_end = Vec::new();
-        self.0.loader.borrow_mut().task = Some(Task::Replay { on_arrival, on_end });
-        self.replay_slice(target, &|events| events >= IMMEDIATE_EVENTS);
+        self.update(|playback| playback.seek_within(target, &|_| true));
+        self.start_replay();
     }
 
-    fn replay_slice(&self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
-        self.update(|playback| playback.seek_within(target, is_over_budget));
+    fn start_replay(&self) {
+        let on_end = Vec::new();
+        self.0.loader.borrow_mut().task = Some(Task::Replay { on_end });
+        self.replay_slice(&|events| events >= IMMEDIATE_EVENTS);
+    }
+
+    fn replay_slice(&self, is_over_budget: &dyn Fn(u64) -> bool) {
+        // The target is also gone if the user has moved the playhead or acted.
+        self.update(|playback| playback.continue_seek(is_over_budget));
         if self.read(Playback::seek_target).is_none() {
-            return self.end_task(TaskEnd::Arrived);
+            return self.suspend_replay();
         }
 
-        let next = self.weak_callback(|player, ()| player.continue_replay());
+        // Native tests have no timers, and no page to keep responsive.
+        if platform::window().is_none() {
+            return self.replay_slice(&|_| false);
+        }
+        let next = self.weak_callback(|player, ()| {
+            let deadline_ms = platform::now_ms() + SLICE_MS;
+            player.replay_slice(&|_| platform::now_ms() > deadline_ms);
+        });
         self.0.loader.borrow().timer.schedule(0, move || next(()));
     }
 
-    fn continue_replay(&self) {
-        // The target is gone if the user has moved the playhead, acted or pressed Play.
-        let Some(target) = self.read(Playback::seek_target) else {
-            return self.cancel_replay();
-        };
-        let deadline_ms = platform::now_ms() + SLICE_MS;
-        self.replay_slice(target, &|_| platform::now_ms() > deadline_ms);
-    }
-
-    fn end_task(&self, end: TaskEnd) {
-        self.update(Playback::end_seek);
+    /// Ends the current work. A run that was being restored continues when it is shown again.
+    pub(super) fn suspend_replay(&self) {
+        if !self.read(Playback::is_restoring) {
+            self.update(Playback::end_seek);
+        }
         self.0.loader.borrow().timer.cancel();
         let task = self.0.loader.borrow_mut().task.take();
-        let Some(Task::Replay { on_arrival, on_end }) = task else {
+        let Some(Task::Replay { on_end }) = task else {
             return;
         };
 
-        if end == TaskEnd::Arrived {
-            on_arrival(self);
-        }
         // A continuation may start another replay, for which the remaining ones then wait.
         for continuation in on_end {
             self.after_replay(continuation);

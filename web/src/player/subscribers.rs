@@ -162,6 +162,7 @@ impl Player {
     /// Records a change, and requests the frame that will notify the listeners.
     pub(super) fn mark_changed(&self, change: Change) {
         self.request_redraw();
+        self.schedule_save();
         let mut subscribers = self.0.subscribers.borrow_mut();
         subscribers.change = subscribers.change.max(Some(change));
     }

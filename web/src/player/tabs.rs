@@ -49,6 +49,23 @@ impl Default for Tabs {
 }
 
 impl Tabs {
+    /// Returns a tab's own playback, even if it is not shown.
+    pub(super) fn own(&self, tab: Tab) -> &Playback {
+        &self.own[index_of(tab)]
+    }
+
+    /// Returns whether any tab has the saved run with this key, or returns to it with Undo or Redo.
+    pub(super) fn holds(&self, key: u64) -> bool {
+        self.own.iter().any(|playback| {
+            let mut replaced = playback
+                .replaced
+                .earlier
+                .iter()
+                .chain(&playback.replaced.later);
+            playback.entry.key == key || replaced.any(|other| other.run.entry.key == key)
+        })
+    }
+
     pub(super) fn current(&self) -> &Playback {
         match (self.tab, &self.recording, &self.live) {
             (Tab::Explore, Some(recording), _) => &recording.playback,
@@ -95,14 +112,14 @@ impl Player {
         self.0.tabs.borrow_mut().is_self_paced = is_self_paced;
     }
 
-    /// Calls `f` with Explore's own playback, even if it is not shown. Views are not notified.
-    pub(super) fn in_explore<R>(&self, f: impl FnOnce(&mut Playback) -> R) -> R {
-        f(&mut self.0.tabs.borrow_mut().own[index_of(Tab::Explore)])
+    /// Calls `f` with a tab's own playback, even if it is not shown. Views are not notified.
+    pub(super) fn in_tab<R>(&self, tab: Tab, f: impl FnOnce(&mut Playback) -> R) -> R {
+        f(&mut self.0.tabs.borrow_mut().own[index_of(tab)])
     }
 
     /// Leaves the current playback for the one that `switch` makes current.
     pub(super) fn switch_playback(&self, switch: impl FnOnce(&mut Tabs)) {
-        self.cancel_replay();
+        self.suspend_replay();
         self.update(Playback::resume);
         switch(&mut self.0.tabs.borrow_mut());
     }
@@ -132,15 +149,19 @@ mod tests {
             player.seek_time(900_000);
             player.act(parse_action("crash 2").unwrap());
             player.update(|playback| playback.speed = Speed::fixed(0.01));
-            let explore =
-                player.in_explore(|explore| (explore.run().world().digest(), explore.playhead()));
+            let explore = player.in_tab(Tab::Explore, |explore| {
+                (explore.run().world().digest(), explore.playhead())
+            });
             assert_eq!(explore, before);
         }
 
         player.switch_tab(Tab::Explore);
         assert_eq!((digest(&player), player.playhead()), before);
         assert_eq!(player.read(|playback| playback.speed), Speed::Fixed(0.5));
-        assert_eq!(player.read(|playback| playback.tree.branches().len()), 1);
+        assert_eq!(
+            player.read(|playback| playback.work.tree.branches().count()),
+            1
+        );
     }
 
     #[test]
@@ -178,7 +199,10 @@ mod tests {
             player.open_link(fragment).unwrap();
             assert_eq!(player.tab(), tab);
         }
-        assert_eq!(player.in_explore(|explore| explore.fragment()), own);
+        assert_eq!(
+            player.in_tab(Tab::Explore, |explore| explore.fragment().unwrap()),
+            own
+        );
 
         player.open_link("tab=learn&v=2&text=servers+7").unwrap();
         assert_eq!(player.tab(), Tab::Explore, "Learn only shows chapters");
@@ -199,28 +223,5 @@ mod tests {
         player.open_link(&own).unwrap();
         assert!(step.is_some());
         assert_eq!(player.read(Playback::redo_step), step);
-    }
-
-    #[test]
-    fn a_restored_run_keeps_its_time_between_events() {
-        let (player, reloaded) = (player(), Player::new());
-        let fragment = link(&player);
-        reloaded.update(|playback| playback.open_unplayed(&fragment));
-        assert_eq!(reloaded.with(|run, _| run.frontier()), 0);
-
-        reloaded.resume_session();
-        assert!(player.with(|run, at| run.world().now().0 < at.time_us));
-        assert_eq!(reloaded.playhead().time_us, player.playhead().time_us);
-    }
-
-    #[test]
-    fn undo_leads_back_to_a_restored_run_that_was_never_shown() {
-        let (player, reloaded) = (player(), Player::new());
-        player.act(parse_action("crash 1").unwrap());
-        reloaded.update(|playback| playback.open_unplayed(&link(&player)));
-
-        reloaded.open_text("servers 7").unwrap();
-        reloaded.update(Playback::undo);
-        assert_eq!(link(&reloaded), link(&player));
     }
 }

@@ -19,7 +19,7 @@ use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use crate::components::UiContext;
-use crate::player::Player;
+use crate::player::{Player, SavedRun};
 use crate::tabs::counterexample::Analyzer;
 use crate::tabs::explore::Explore;
 use crate::tabs::{break_it, counterexample, lazy_build};
@@ -74,6 +74,10 @@ pub(crate) struct Panels {
     pub(crate) sequence_view: fn(&UiContext) -> Html,
     /// Copies the current run into Explore.
     pub(crate) open_in_explore: fn(&Player),
+    /// Renders the list of saved runs.
+    pub(crate) saved_runs: fn(&UiContext) -> Html,
+    /// Renders the notice about a run or a branch that is about to be lost, if there is one.
+    pub(crate) alerts: fn(&UiContext) -> Html,
 }
 
 split_point!(
@@ -84,6 +88,8 @@ split_point!(
         inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
         sequence_view: panels::sequence_view,
         open_in_explore: Player::open_in_explore,
+        saved_runs: |ui| html! { <panels::SavedRunList player={ui.player.clone()} /> },
+        alerts: |ui| html! { <panels::Alerts player={ui.player.clone()} save_file={run_file_saver(ui)} /> },
     }
 );
 
@@ -123,12 +129,15 @@ split_point!(
 pub(crate) struct Dialogs {
     /// Renders the open dialog, if any, given the file that was last dropped on the page.
     pub(crate) render: fn(&UiContext, Option<web_sys::File>) -> Html,
+    /// Downloads a saved run as a file.
+    save_run_file: fn(&SavedRun),
 }
 
 split_point!(
     dialogs,
     Dialogs {
         render: |ui, dropped| dialogs::dialog(ui, dropped, lazy_build::share_dialog(ui)),
+        save_run_file: dialogs::save_run_file,
     }
 );
 
@@ -225,6 +234,16 @@ where
         }
     });
     *module
+}
+
+/// Returns a callback that downloads a saved run as a file, with the code of the dialogs.
+fn run_file_saver(ui: &UiContext) -> Callback<SavedRun> {
+    let player = ui.player.clone();
+    Callback::from(move |run: SavedRun| {
+        when_loaded(&player, move |dialogs: Dialogs| {
+            (dialogs.save_run_file)(&run)
+        });
+    })
 }
 
 /// Opens the recording that a URL names. The error is a message for the user.

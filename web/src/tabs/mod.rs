@@ -20,7 +20,7 @@ use crate::player::{Playback, Player};
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
-    player.resume_session();
+    player.resume_replay();
 
     let is_first_visit = player.update(Playback::mark_visited);
     if !is_first_visit {

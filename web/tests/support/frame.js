@@ -15,14 +15,18 @@ function memoryStorage() {
     getItem: (key) => items.get(key) ?? null,
     setItem: (key, value) => items.set(key, value),
     removeItem: (key) => items.delete(key),
+    key: (index) => [...items.keys()][index] ?? null,
+    get length() {
+      return items.size;
+    },
   };
 }
 
 export class Frame {
   #iframe = document.createElement("iframe");
   #storage = {
-    localStorage: { value: memoryStorage() },
-    sessionStorage: { value: memoryStorage() },
+    localStorage: { value: memoryStorage(), configurable: true },
+    sessionStorage: { value: memoryStorage(), configurable: true },
   };
   #module;
   #settings;
@@ -90,6 +94,14 @@ export class Frame {
     const { location } = this.#window;
     location.replace(`${location.pathname}${location.search || "?"}x${fragment}`);
     return this.#start();
+  }
+
+  killAndOpen(fragment) {
+    // Whatever the old page writes from now on is lost.
+    const lost = { value: memoryStorage() };
+    Object.defineProperties(this.#window, { localStorage: lost, sessionStorage: lost });
+    this.#storage.sessionStorage.value = memoryStorage();
+    return this.visit(fragment);
   }
 
   takeSpeech() {

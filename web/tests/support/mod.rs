@@ -121,6 +121,11 @@ impl Page {
         self.perform("visit", json!([fragment])).await;
     }
 
+    /// Ends the browser without an event, and opens a new tab. Only local storage survives.
+    pub(crate) async fn kill_and_open(&self, fragment: &str) {
+        self.perform("killAndOpen", json!([fragment])).await;
+    }
+
     async fn start(device: Device, mode: &str, address: &str, styles: &[&str]) -> Page {
         let settings = json!({
             "width": device.width,

@@ -1,5 +1,7 @@
 ## Page frame and dialogs
 
+page-title = Raftworks: a Raft playground
+page-title-of-run = { $title } · Raftworks
 page-loading = Loading…
 page-load-failed = A download failed. The connection may have been lost. Retrying… If you are online, reload the page.
 page-replaying = Replaying the run… { $percent }%
@@ -11,10 +13,11 @@ page-cancel = Cancel
 page-share-moment = Share this run
 page-copied = Link copied. It opens this run at the current time.
 page-copy-this = Copy this link. It opens this run at the current time.
+page-too-long-for-link = This run is too long for a link.
 page-link = Link
 page-link-from-start = Link that plays from the start
 page-copy-link = Copy link
-page-version-mismatch = This link was created with Raftworks { $version }. The run plays out differently here, so it will not match the original.
+page-version-mismatch = This run was created with Raftworks { $version }. It plays out differently here, so it will not match the original.
 page-embed-code = Embed in a web page
 page-iframe-code = Embed as an iframe, for sites that do not allow scripts
 page-easier-first = Scenarios by topic, easiest first:
@@ -428,6 +431,11 @@ branch-delete-title = Delete this branch
 branch-menu = Branch: { $name }
 branch-forked = branched from “{ $name }” at { $time }
 branch-without = without { $action }
+
+## Saved runs
+
+runs-action = { $action } at { $time }
+runs-draft = Edited the scenario
 inspector-link-title = Link between S{ $a } and S{ $b }
 inspector-server = S{ $server }
 recap-title = Recap: Raft on one page

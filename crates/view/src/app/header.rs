@@ -5,6 +5,7 @@ use raftworks_scenario::Run;
 
 use crate::controls::rule_switches;
 use crate::markup::emphasis;
+use crate::t;
 
 /// Contents of the playground's header.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,6 +24,15 @@ pub fn header(run: &Run) -> HeaderView {
         title: emphasis::plain(&run.scenario().title),
         seed: run.seed(),
         modified: rule_switches::modified_badge(run.world()),
+    }
+}
+
+/// Returns `title`, or a name for a scenario that has none.
+pub fn title_or_default(title: &str) -> &str {
+    if title.is_empty() {
+        t!("player-own-scenario")
+    } else {
+        title
     }
 }
 

@@ -40,6 +40,9 @@ pub fn actions_label(actions: &[Action]) -> String {
     let Some(action) = requested.first() else {
         return String::new();
     };
+    if is_repair(requested) {
+        return t!("repair-any").to_owned();
+    }
     // A command that cuts or restores both directions performs one action for each.
     let is_two_way = requested.len() == 2;
     let Some(command) = command_label(action, is_two_way) else {
@@ -62,6 +65,20 @@ pub fn actions_label(actions: &[Action]) -> String {
         [Some(Selector::Server(server)), _] => t!("command-to-server", command, server),
         _ => command,
     }
+}
+
+/// Returns whether `actions` end other faults before they heal the network or restart servers, as
+/// only Repair does.
+fn is_repair(actions: &[Action]) -> bool {
+    use Action::{Fault, Heal, Readmit, Restart, Resume, SetLink, Switch};
+    matches!(
+        actions,
+        [
+            SetLink { .. } | Fault(_) | Resume(_) | Readmit(_) | Switch(_) | Heal,
+            ..,
+            Heal | Restart(_)
+        ]
+    )
 }
 
 /// Strips the actions that only prepare or follow up on what the user asked for.
@@ -146,6 +163,10 @@ mod tests {
             ("abandon; write x=4 to 3", "Write x = 4: S3"),
             ("abandon", "Stop waiting"),
             ("partition 1 2 | rest", "Partition"),
+            (
+                "set all -> all loss 0%; resume 3; heal; restart 2",
+                "Repair",
+            ),
             ("remove 4", "Remove: S4"),
             ("add server", "Add server"),
             ("settle", "Stop all faults on a quorum of servers"),

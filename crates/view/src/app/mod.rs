@@ -6,6 +6,8 @@
 //! - `share_link`: the URL formats of share links and embeds.
 //! - `embedding`: settings of the embedded player.
 //! - `figure`: the steps of an embed with one button.
+//! - `document`: everything that a user has made in a run, and its stored form.
+//! - `saved_runs`: the words for a saved run.
 //! - `branches`: the tree of alternative runs.
 //! - `sandbox`: the runs that the Explore tab starts from.
 //! - `history`: the steps of Undo and Redo.
@@ -13,11 +15,13 @@
 
 pub mod branches;
 pub mod commands;
+pub mod document;
 pub mod embedding;
 pub mod figure;
 pub mod header;
 pub mod history;
 pub mod labels;
 pub mod sandbox;
+pub mod saved_runs;
 pub mod share_link;
 pub mod state;

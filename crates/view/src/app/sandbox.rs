@@ -8,7 +8,6 @@ use raftworks_scenario::{
 };
 use raftworks_sim::{Action, Author, EventKind, Selector, Time};
 
-use crate::app::branches::SavedRun;
 use crate::app::share_link::ScenarioSource;
 
 /// Number of servers in the cluster that Explore opens with.
@@ -22,17 +21,38 @@ const SETUP: &str = "when leader write x=1 to leader\n\
 /// Time at which a new cluster is handed to the user. Every server has applied the writes by then.
 const READY: Time = Time(600_000);
 
+/// A run to open, and the scenario that it was created from.
+#[derive(Clone, Debug)]
+pub struct NewRun {
+    /// The run.
+    pub run: Run,
+    /// Its scenario.
+    pub source: ScenarioSource,
+}
+
+impl NewRun {
+    /// Pairs a run with its scenario.
+    pub fn new(run: Run, source: ScenarioSource) -> NewRun {
+        NewRun { run, source }
+    }
+}
+
 /// Returns a healthy, idle cluster that has a leader and has committed three writes.
 ///
 /// It runs Raft as the paper and the course describe it, without PreVote.
-pub fn new_cluster(servers: u64) -> SavedRun {
-    let text = format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{SETUP}");
+pub fn new_cluster(servers: u64) -> NewRun {
+    let text = new_cluster_text(servers);
     // A test checks that the text parses for each of the `CLUSTER_SIZES`.
     let scenario = Scenario::parse(&text).unwrap_or_default();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
     run.seek_time(READY);
-    SavedRun::new(run, ScenarioSource::Text(text))
+    NewRun::new(run, ScenarioSource::Text(text))
+}
+
+/// Returns the scenario of a [new cluster](new_cluster).
+pub fn new_cluster_text(servers: u64) -> String {
+    format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{SETUP}")
 }
 
 /// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for
@@ -53,7 +73,7 @@ pub fn setup_requests(scenario: &Scenario) -> u64 {
 ///
 /// The copy's scenario only describes the cluster. What the script has done so far becomes a list
 /// of user actions, so the copy rewinds and replays like the original, but without captions.
-pub fn without_script(run: &Run) -> SavedRun {
+pub fn without_script(run: &Run) -> NewRun {
     let scenario = Scenario {
         description: String::new(),
         seed: run.seed(),
@@ -87,7 +107,7 @@ pub fn without_script(run: &Run) -> SavedRun {
             }
         }
     }
-    SavedRun::new(copy, source)
+    NewRun::new(copy, source)
 }
 
 /// Replaces the names that the script has bound with the servers that they stand for.

@@ -20,6 +20,9 @@ const MAX_AFTERMATH_US: u64 = 50_000;
 /// Minimum ratio of the time before a violation to the time shown after it.
 const MIN_LEAD_UP_RATIO: u64 = 5;
 
+/// The start of the comment that names the rule in the text of a repaired scenario.
+const REPAIR_COMMENT: &str = "# Enabled again: ";
+
 /// A scenario, and the part of it to play.
 #[derive(Clone, Debug)]
 pub struct RuleStory {
@@ -32,6 +35,8 @@ pub struct RuleStory {
     pub stop: Stop,
     /// Whether the run violates a property or stalls.
     pub fails: bool,
+    /// The rule that the scenario once lacked.
+    repaired_rule: Option<Rule>,
 }
 
 impl RuleStory {
@@ -42,17 +47,21 @@ impl RuleStory {
 
     /// Returns the story of `scenario` with `rule` enabled throughout.
     pub fn repaired(scenario: &Scenario, rule: Rule) -> RuleStory {
-        let mut scenario = scenario.clone();
-        let disable = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
-
-        // Merely enabling the rule would leave the run marked as once having lacked it.
-        let disabled = scenario.cluster.options.rules.disabled();
-        scenario.cluster.options.rules = Rules::default();
-        for other in disabled.into_iter().filter(|&other| other != rule) {
-            scenario.cluster.set(Setting::Rule(other, false));
+        RuleStory {
+            repaired_rule: Some(rule),
+            ..RuleStory::new(with_rule(scenario, rule))
         }
-        scenario.steps.retain(|step| step.directive != disable);
-        RuleStory::new(scenario)
+    }
+
+    /// Returns the scenario's text. If enabling a rule has repaired it, a comment says so, which
+    /// lets [`repaired_rule`] recognize the run after a reload or in a link.
+    pub fn text(&self) -> String {
+        match self.repaired_rule {
+            Some(rule) if !self.fails => {
+                format!("{REPAIR_COMMENT}{}\n{}", rule.name(), self.scenario)
+            }
+            _ => self.scenario.to_string(),
+        }
     }
 
     fn new(mut scenario: Scenario) -> RuleStory {
@@ -81,13 +90,38 @@ impl RuleStory {
             scenario,
             stop,
             fails: failure.is_some(),
+            repaired_rule: None,
         }
     }
 }
 
+/// Returns the rule that has repaired the scenario `text`, if `run` plays that unchanged and nothing
+/// has gone wrong.
+pub fn repaired_rule(text: &str, run: &Run) -> Option<Rule> {
+    let rule = Rule::find(text.strip_prefix(REPAIR_COMMENT)?.lines().next()?)?;
+    let holds = run.seed() == run.scenario().seed
+        && run.actions().is_empty()
+        && run.latest().violations().is_empty()
+        && !run.latest().ever_disabled_rules().contains(&rule);
+    holds.then_some(rule)
+}
+
+/// Returns the step that `rule` prevents, if `run` plays that rule's example with the rule enabled.
+pub fn prevented_step(run: &Run, rule: Rule) -> Option<CounterexampleStep> {
+    let example = Scenario::parse(example(rule)).ok()?;
+    let repaired = with_rule(&example, rule);
+    if !has_same_story(&repaired, run) {
+        return None;
+    }
+    objectionable_step(example)
+}
+
 /// Returns the step that breaks the disabled rule, if `run` plays that rule's example unchanged.
 pub fn forbidden_step(run: &Run) -> Option<CounterexampleStep> {
-    let (_, scenario) = unchanged_example(run)?;
+    objectionable_step(unchanged_example(run)?.1)
+}
+
+fn objectionable_step(scenario: Scenario) -> Option<CounterexampleStep> {
     let example = Arc::new(scenario);
     let mut whole = Run::new(Arc::clone(&example), example.seed).with_event_index();
     whole.seek_time(example.until);
@@ -114,12 +148,31 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
     let rule = *shown.cluster.options.rules.disabled().first()?;
     let example = Scenario::parse(example(rule)).ok()?;
 
-    let is_same = example.cluster == shown.cluster
+    has_same_story(&example, run).then_some((rule, example))
+}
+
+fn has_same_story(example: &Scenario, run: &Run) -> bool {
+    let shown = run.scenario();
+    example.cluster == shown.cluster
         && example.links == shown.links
         && example.steps == shown.steps
         && example.seed == run.seed()
-        && run.actions().is_empty();
-    is_same.then_some((rule, example))
+        && run.actions().is_empty()
+}
+
+/// Returns `scenario` with `rule` enabled throughout.
+fn with_rule(scenario: &Scenario, rule: Rule) -> Scenario {
+    let mut scenario = scenario.clone();
+    let disable = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
+
+    // Merely enabling the rule would leave the run marked as once having lacked it.
+    let disabled = scenario.cluster.options.rules.disabled();
+    scenario.cluster.options.rules = Rules::default();
+    for other in disabled.into_iter().filter(|&other| other != rule) {
+        scenario.cluster.set(Setting::Rule(other, false));
+    }
+    scenario.steps.retain(|step| step.directive != disable);
+    scenario
 }
 
 /// Looks for an early start from which playback reaches `stop` within [`MAX_STORY_MS`]. Moves the

@@ -28,6 +28,7 @@ mod questions;
 mod reachability;
 mod recordings;
 mod sandbox;
+mod saved_runs;
 mod share;
 mod steps;
 mod translators;
@@ -134,6 +135,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     editor::TESTS,
     code::TESTS,
     recordings::TESTS,
+    saved_runs::TESTS,
     share::TESTS,
     fixtures::TESTS,
     element::TESTS,

@@ -116,7 +116,12 @@ const METHODS: &[(&str, Method)] = &[
         let digest = player.with(|run, _| run.world().digest());
         Ok(digest.to_string().into())
     }),
-    ("link", |player, _| Ok(player.link().into())),
+    ("link", |player, _| {
+        if player.is_too_long_for_link() {
+            return Err(js_error(raftworks_view::t!("page-too-long-for-link")));
+        }
+        Ok(player.link().into())
+    }),
     ("open", open),
     ("frames", |player, _| {
         let frames = player.frame_times_ms().into_iter().map(JsValue::from_f64);

@@ -9,8 +9,9 @@ pub(crate) use open_fragment::open;
 use raftworks_labs::LabParameters;
 use raftworks_labs::security::view::AttackCase;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
+use raftworks_view::app::{header, share_link};
+use raftworks_view::t;
 use wasm_bindgen::JsCast as _;
 use web_sys::HashChangeEvent;
 use yew::prelude::*;
@@ -46,6 +47,8 @@ struct LastUrl {
     /// replaces the current history entry.
     history_key: Option<HistoryKey>,
     fragment: String,
+    /// The state of the history entry, which names the run.
+    run: String,
 }
 
 /// Updates the URL when the state changes, and updates the state when the user navigates back or
@@ -57,7 +60,10 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
         timer: use_mut_ref(TaskTimer::default),
         state: use_mut_ref(|| Rc::clone(&ui.state)),
     };
-    *sync.state.borrow_mut() = Rc::clone(&ui.state);
+    let previous = sync.state.replace(Rc::clone(&ui.state));
+    if previous.tab != ui.state.tab {
+        sync.finish_lab_entry(&ui.player, &previous);
+    }
 
     use_effect_with(ui.player.clone(), {
         let sync = sync.clone();
@@ -93,17 +99,34 @@ struct UrlSync {
 }
 
 impl UrlSync {
-    fn listen(self, player: &Player, run: Callback<UiCommand>) -> Option<[Listener; 2]> {
+    fn listen(self, player: &Player, run: Callback<UiCommand>) -> Option<Listener> {
         let window = platform::window()?;
 
         let handle = player.clone();
-        let navigation = Listener::new(&window, "hashchange", move |event| {
+        Some(Listener::new(&window, "hashchange", move |event| {
             self.follow_navigation(&handle, &run, event.unchecked_ref());
-        });
+        }))
+    }
 
-        let handle = player.clone();
-        let page_hide = Listener::new(&window, "pagehide", move |_| handle.save_session());
-        Some([navigation, page_hide])
+    /// Writes the last input of the lab that the user has just left, so that Back returns to it.
+    fn finish_lab_entry(&self, player: &Player, left: &AppState) {
+        // If it was Back that left the lab, the current entry is no longer the lab's.
+        let Some(last) = self.last_url.borrow().history_key else {
+            return;
+        };
+        if left.tab.is_lab() && left.pending_lab_query.is_none() {
+            let key = HistoryKey {
+                tab: left.tab,
+                attack_case: AttackCase::of(left),
+                ..last
+            };
+            write_entry(
+                key,
+                current_fragment(player, left),
+                String::new(),
+                &self.last_url,
+            );
+        }
     }
 
     fn follow_navigation(
@@ -159,30 +182,62 @@ fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>)
         return;
     }
 
-    let fragment = current_fragment(player, state);
-    let mut last_url = last_url.borrow_mut();
-    let is_written = last_url.history_key.is_some() && fragment == last_url.fragment;
-    if is_written || fragment.len() > share_link::MAX_BYTES {
-        return;
-    }
-
     let key = HistoryKey {
         generation: player.generation(),
         action_count: player.with(|run, _| run.actions().len()),
         tab: state.tab,
         attack_case: AttackCase::of(state),
     };
-    let is_new_entry = last_url.history_key.is_some_and(|last| last != key);
+    write_entry(
+        key,
+        current_fragment(player, state),
+        player.history_state(),
+        last_url,
+    );
+
+    // The title belongs to the new history entry, so it comes second.
+    if let Some(document) = platform::document() {
+        document.set_title(&page_title(player));
+    }
+}
+
+fn write_entry(key: HistoryKey, fragment: String, run: String, last_url: &RefCell<LastUrl>) {
+    let mut last_url = last_url.borrow_mut();
+    let is_same_url = last_url.history_key.is_some() && fragment == last_url.fragment;
+    if (is_same_url && run == last_url.run) || fragment.len() > share_link::MAX_BYTES {
+        return;
+    }
+
+    // Back does nothing between two entries with the same URL.
+    let is_new_entry = !is_same_url && last_url.history_key.is_some_and(|last| last != key);
 
     // Writing an empty fragment would add a `#` to the plain URL.
     let stays_plain = fragment.is_empty() && platform::fragment().is_empty();
     if !stays_plain {
-        platform::set_fragment(&fragment, is_new_entry);
+        platform::set_fragment(&fragment, &run, is_new_entry);
     }
     *last_url = LastUrl {
         history_key: Some(key),
         fragment,
+        run,
     };
+}
+
+/// Returns the page's title, which names the run in bookmarks and in the browser's history.
+fn page_title(player: &Player) -> String {
+    let shows_run = matches!(player.tab(), Tab::Learn | Tab::Explore)
+        && !player.shows_introduction()
+        && !player.shows_recording()
+        && player.live().is_none();
+    if !shows_run {
+        return t!("page-title").to_owned();
+    }
+    player.read(|playback| {
+        t!(
+            "page-title-of-run",
+            title = header::title_or_default(&playback.work.title)
+        )
+    })
 }
 
 fn current_fragment(player: &Player, state: &AppState) -> String {
@@ -194,12 +249,12 @@ fn current_fragment(player: &Player, state: &AppState) -> String {
     };
 
     let mut fragment = match player.live() {
-        Some(_) => LIVE_FRAGMENT.to_owned(),
-        None => share_link::with_tab(state.tab, state.lab_query(), run_fragment),
+        Some(_) if links_to_run => LIVE_FRAGMENT.to_owned(),
+        _ => share_link::with_tab(state.tab, state.lab_query(), run_fragment),
     };
     if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
-    } else if player.shows_introduction() {
+    } else if links_to_run && player.shows_introduction() {
         // The first screen has the playground's plain URL.
         fragment.clear();
     }

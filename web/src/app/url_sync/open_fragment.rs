@@ -4,6 +4,7 @@ use raftworks_labs::LAB_TABS;
 use raftworks_view::app::share_link::{self, RECORDING_FILE};
 use raftworks_view::app::state::{Tab, UiChange};
 
+use crate::platform;
 use crate::player::Player;
 use crate::tabs::{self, lazy, learn};
 
@@ -37,6 +38,16 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
 
 fn open_run(player: &Player, fragment: &str) -> Result<Tab, String> {
     let named = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
+    // A pending update may have overwritten the history entry since the navigation.
+    let is_current = platform::fragment() == fragment;
+    let state = if is_current {
+        platform::history_state()
+    } else {
+        String::new()
+    };
+    if player.revisit(&state, fragment) {
+        return Ok(Tab::Explore);
+    }
     if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         return Ok(named);
     }
@@ -44,6 +55,7 @@ fn open_run(player: &Player, fragment: &str) -> Result<Tab, String> {
     player
         .open_link(fragment)
         .map_err(|error| share_link::errors::invalid_link_notice(&error))?;
+    player.adopt_history_state(&state);
 
     // The player opens a run in Explore if the named tab cannot show it.
     if named.belongs_to(player.tab()) {

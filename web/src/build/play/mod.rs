@@ -14,9 +14,9 @@ use raftworks_scenario::Run;
 use raftworks_sim::{Action, Time};
 use raftworks_stages::play::{Batch, Command, Ending, Output, Request, Stream, StreamError};
 use raftworks_stages::{Stage, t};
-use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::ScenarioSource;
 use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::explain::counterexample::Counterexample;
@@ -205,7 +205,7 @@ impl Play {
 
     /// Shows a new run. The first one opens Explore, unless the user has left Build meanwhile.
     fn show(self: &Rc<Self>, run: Run) {
-        let saved = SavedRun::new(run, ScenarioSource::Text(String::new()));
+        let saved = NewRun::new(run, ScenarioSource::Text(String::new()));
         let is_restart = self.has_started();
         self.phase.replace(Phase::Started);
 
@@ -266,7 +266,7 @@ impl LiveCluster for Play {
         run: Callback<UiCommand>,
     ) -> Html {
         let player = self.player.clone();
-        parts::render(UiContext { player, state, run }, part, self)
+        parts::render(UiContext::new(player, state, run), part, self)
     }
 }
 

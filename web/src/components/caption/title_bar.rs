@@ -1,7 +1,7 @@
 //! The line above the caption, which names the scenario.
 
 use raftworks_view::app::commands::{CommandItem, select_global_commands};
-use raftworks_view::app::header::HeaderView;
+use raftworks_view::app::header::{HeaderView, title_or_default};
 use raftworks_view::app::state::Tab;
 use raftworks_view::{command_name, scenarios, t};
 use yew::prelude::*;
@@ -27,10 +27,8 @@ pub(super) fn render(ui: &UiContext, header: &HeaderView, key: Option<&'static s
     let title = if ui.state.tab == Tab::BreakIt {
         // The title is the headline there, and is false once the rule is enabled.
         t!("player-rule-example")
-    } else if header.title.is_empty() {
-        t!("player-own-scenario")
     } else {
-        &header.title
+        title_or_default(&header.title)
     };
     let numbered = chapter.map(|chapter| t!("player-chapter", chapter, title));
     let title = numbered.as_deref().unwrap_or(title);

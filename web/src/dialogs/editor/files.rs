@@ -2,7 +2,7 @@
 
 use raftworks_scenario::MAX_TEXT_BYTES;
 use raftworks_scenario::recording::Recording;
-use raftworks_view::editor::file::{file_name, title};
+use raftworks_view::editor::file::title;
 use raftworks_view::t;
 use web_sys::{File, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -10,13 +10,13 @@ use yew::prelude::*;
 use super::state::{EditorState, OpenedFile};
 use crate::components::button;
 use crate::dialogs::open_file::read_start;
-use crate::platform;
+use crate::dialogs::run_file::save_scenario;
 
 pub(super) fn save_button(state: &EditorState) -> Html {
     let state = state.clone();
     let save = Callback::from(move |()| {
         let text = state.text();
-        platform::save_text(&file_name(&title(&text)), "text/plain", &text);
+        save_scenario(&title(&text), &text);
         state.session.borrow_mut().mark_saved();
     });
     button(

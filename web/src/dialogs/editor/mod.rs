@@ -17,7 +17,6 @@ use yew::prelude::*;
 
 use self::files::{open_button, replace_question, save_button, use_dropped_file};
 use self::state::{Contents, EditorState, use_editor_state};
-use super::draft::Draft;
 use crate::components::{button, button_if};
 use crate::platform::{self, label_id};
 use crate::player::Player;
@@ -33,8 +32,6 @@ pub(crate) struct EditorProps {
     pub player: Player,
     /// Closes the dialog.
     pub close: Callback<()>,
-    /// Edits from an earlier opening of the dialog.
-    pub draft: Draft,
     /// The file that was last dropped on the page.
     pub dropped: Option<web_sys::File>,
 }
@@ -48,7 +45,7 @@ pub(super) fn run_text(player: &Player) -> String {
 /// The scenario editor component.
 #[component]
 pub(crate) fn Editor(props: &EditorProps) -> Html {
-    let state = use_editor_state(&props.draft, &props.player);
+    let state = use_editor_state(&props.player);
     use_dropped_file(&state, props.dropped.as_ref());
     let view = use_memo(Rc::clone(&state.contents.text), |text| editor(text));
     let announcement = use_announcement(&view);
@@ -103,13 +100,12 @@ fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
     let state = state.clone();
     let player = props.player.clone();
     let close = props.close.clone();
-    let draft = props.draft.clone();
 
     Callback::from(move |()| {
         let text = state.text();
         // The draft belongs to the run that is about to be replaced, so it is cleared first.
         let opened = Scenario::parse(&text).and_then(|_| {
-            draft.set(None);
+            player.set_draft(None);
             player.open_text(&text)
         });
 

@@ -10,7 +10,6 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use super::run_text;
-use crate::dialogs::draft::Draft;
 use crate::platform;
 use crate::player::Player;
 
@@ -29,7 +28,7 @@ pub(super) struct EditorState {
     /// A file that waits for the user's permission to replace their edits.
     pub(super) waiting_file: UseStateHandle<Option<OpenedFile>>,
     pub(super) session: Rc<RefCell<EditSession>>,
-    draft: Draft,
+    player: Player,
 }
 
 /// The contents of the text area, as of the last [`EditorState::sync`].
@@ -49,8 +48,8 @@ pub(super) struct OpenedFile {
 
 /// Creates the editor's state, and fills the text area with the draft or the run.
 #[hook]
-pub(super) fn use_editor_state(draft: &Draft, player: &Player) -> EditorState {
-    let session = use_mut_ref(|| EditSession::open(&run_text(player), draft.get()));
+pub(super) fn use_editor_state(player: &Player) -> EditorState {
+    let session = use_mut_ref(|| EditSession::open(&run_text(player), player.draft()));
     let state = EditorState {
         area: use_node_ref(),
         contents: use_state_eq(|| Contents {
@@ -61,7 +60,7 @@ pub(super) fn use_editor_state(draft: &Draft, player: &Player) -> EditorState {
         is_outdated: use_state_eq(|| session.borrow().is_outdated()),
         waiting_file: use_state_eq(|| None),
         session: Rc::clone(&session),
-        draft: draft.clone(),
+        player: player.clone(),
     };
 
     let opened = state.clone();
@@ -72,7 +71,7 @@ pub(super) fn use_editor_state(draft: &Draft, player: &Player) -> EditorState {
         }
         // The run may have caught up with the draft.
         if opened.session.borrow().draft().is_none() {
-            opened.draft.set(None);
+            opened.player.set_draft(None);
         }
     });
     state
@@ -112,7 +111,7 @@ impl EditorState {
         self.session.borrow_mut().edit(area.value());
 
         let draft = self.session.borrow().draft();
-        self.draft.set(draft);
+        self.player.set_draft(draft);
         let is_outdated = self.session.borrow().is_outdated();
         self.is_outdated.set(is_outdated);
         self.error_message.set(None);

@@ -35,6 +35,7 @@ impl Playback {
         if self.is_figure_button(&actions) {
             return self.press_figure();
         }
+        self.cancel_restoring();
         self.leave_figure_script();
 
         let challenge = &self.run.scenario().challenge;
@@ -52,7 +53,7 @@ impl Playback {
             return;
         }
 
-        self.fork_if_in_past(&actions_label(&actions));
+        self.fork_if_in_past(&actions_label(&actions), self.pacer.now());
         self.clear_redo();
 
         let before = self.run.moment();
@@ -87,6 +88,7 @@ impl Playback {
         // A user who acts has finished reading.
         self.pacer.skip_reading();
         self.run.act(self.pacer.now(), action);
+        self.played = 0;
         self.pacer.observe(&self.run);
         self.mark_visited();
 

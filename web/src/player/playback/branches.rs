@@ -2,7 +2,12 @@
 //! changes something, such as crashing a server, a new branch starts. The old branch keeps the
 //! original events.
 
-use raftworks_view::app::branches::BranchTree;
+use std::rc::Rc;
+
+use raftworks_scenario::RunAction;
+use raftworks_sim::Time;
+use raftworks_view::app::document::Bookmark;
+use raftworks_view::app::history::actions_label;
 use raftworks_view::markup;
 
 use super::{Playback, Position};
@@ -11,40 +16,51 @@ use super::{Playback, Position};
 const MAX_NAME_CHARS: usize = 40;
 
 impl Playback {
-    /// Serializes all branches, so that they survive a page reload. Returns `None` if there is only
-    /// one.
-    pub fn save_branches(&self) -> Option<String> {
-        if self.tree.branches().len() <= 1 {
-            return None;
-        }
-        Some(self.tree.save(&self.to_saved_run()))
-    }
-
-    /// Restores branches from [`Playback::save_branches`], provided that the current run is one of
-    /// them.
-    pub fn restore_branches(&mut self, saved: &str) {
-        if let Some(tree) = BranchTree::restore(saved, &self.to_saved_run()) {
-            self.tree = tree;
-        }
-    }
-
     /// Switches to another branch, keeping the simulated time.
     pub fn switch_branch(&mut self, id: u32) {
-        if let Ok(target) = self.tree.switch(id, self.to_saved_run()) {
-            self.set_run(target);
-            self.seek(Position::at(self.pacer.now()));
+        let here = self.document().bookmark;
+        if self.take_branch(id) {
+            self.restore_later(Bookmark {
+                position: Position::at(here.position.time),
+                provenance: None,
+                ..here
+            });
+            self.restore_if_short();
         }
     }
 
-    /// Forks a new branch if the playhead is before the last simulated event.
-    pub(super) fn fork_if_in_past(&mut self, name: &str) {
-        let moment = self.run.moment();
-        if moment < self.run.frontier() {
+    /// Makes branch `id` current, unless it is already. The caller must set the playhead.
+    pub(super) fn take_branch(&mut self, id: u32) -> bool {
+        let current = Rc::new(self.branch_state_with_run());
+        let Some(branch) = self.work.tree.switch(id, current) else {
+            return false;
+        };
+        self.set_branch(&branch);
+        true
+    }
+
+    /// Forks a new branch at `time` if the run has events or actions after the playhead.
+    pub(super) fn fork_if_in_past(&mut self, name: &str, time: Time) {
+        let end = self.played.max(self.run.frontier());
+        if self.run.moment() < end.max(self.end_of_actions()) {
             let name = markup::shorten(name, MAX_NAME_CHARS);
-            self.tree.fork(name, moment, self.to_saved_run());
+            let parent = Rc::new(self.branch_state_with_run());
+            self.work.tree.fork(name, time, parent);
             self.next_generation();
         }
     }
+
+    /// Returns the moment just after the last action.
+    pub(super) fn end_of_actions(&self) -> u64 {
+        let last = self.run.actions().last();
+        last.map_or(0, |last| last.number.saturating_add(1))
+    }
+}
+
+/// Returns the name of a branch that begins with `command`.
+pub(super) fn name_of(command: &[RunAction]) -> String {
+    let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
+    markup::shorten(&actions_label(&actions), MAX_NAME_CHARS)
 }
 
 #[cfg(test)]
@@ -70,12 +86,14 @@ pub(in crate::player) mod tests {
     }
 
     pub(in crate::player) fn link(player: &Player) -> String {
-        player.read(Playback::fragment)
+        player.read(Playback::fragment).unwrap()
     }
 
     pub(in crate::player) fn names(player: &Player) -> Vec<String> {
-        let branches = player.read(|playback| playback.tree.branches().to_vec());
-        branches.into_iter().map(|branch| branch.name).collect()
+        player.read(|playback| {
+            let branches = playback.work.tree.branches();
+            branches.map(|branch| branch.name.clone()).collect()
+        })
     }
 
     #[test]
@@ -90,7 +108,7 @@ pub(in crate::player) mod tests {
         player.act(parse_action("crash leader").unwrap());
         assert_eq!(names(&player).len(), 2);
         player.act(parse_action("restart down").unwrap());
-        assert_eq!(player.read(|playback| playback.tree.branches().len()), 2);
+        assert_eq!(names(&player).len(), 2);
 
         player.seek_time(2_000_000);
         assert_ne!(digest(&player), future);
@@ -103,29 +121,6 @@ pub(in crate::player) mod tests {
     }
 
     #[test]
-    fn branches_survive_back_navigation_and_reload() {
-        let player = player();
-        let before = link(&player);
-        player.act(parse_action("crash 1").unwrap());
-        player.seek_time(1_000_000);
-        player.act(parse_action("crash 2").unwrap());
-        let here = link(&player);
-        let saved = player.read(Playback::save_branches).unwrap();
-
-        let count = |player: &Player| player.read(|playback| playback.tree.branches().len());
-        player.open_link(&before).unwrap();
-        assert_eq!((count(&player), link(&player)), (2, before));
-
-        let reloaded = Player::new();
-        reloaded.open_link(&here).unwrap();
-        reloaded.update(|playback| playback.restore_branches(&saved));
-        assert_eq!((count(&reloaded), link(&reloaded)), (2, here));
-
-        reloaded.open_text(TEXT).unwrap();
-        assert_eq!(reloaded.read(Playback::save_branches), None);
-    }
-
-    #[test]
     fn a_branch_is_listed_with_its_parent_and_the_time_of_the_fork() {
         let player = Player::new();
         player.open_text("servers 3\nclient pause 10ms\n").unwrap();
@@ -134,7 +129,7 @@ pub(in crate::player) mod tests {
         player.act(parse_action("crash leader").unwrap());
         player.seek_time(1_200_000);
 
-        let list = player.with(|run, _| player.read(|playback| branches(&playback.tree, run)));
+        let list = player.read(|playback| branches(&playback.work.tree));
         assert_eq!(list.len(), 2);
         assert!(list[1].current && list[1].depth == 1);
         let fork = list[1].forked_from.clone().unwrap();

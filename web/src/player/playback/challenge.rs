@@ -2,7 +2,7 @@
 
 use raftworks_scenario::{RunAction, ScenarioWorld};
 use raftworks_sim::{Action, Time};
-use raftworks_view::app::branches::SavedRun;
+use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::scenarios::challenges::{self, Outcome};
 use raftworks_view::timeline::Stop;
 
@@ -37,7 +37,7 @@ impl Playback {
     /// Replaces the attempt with the author's solution, paused before its first move.
     pub fn watch_solution(&mut self) {
         match challenges::demonstration(&self.run) {
-            Ok(run) => self.replace(SavedRun::new(run, self.source.clone()), None),
+            Ok(run) => self.replace(NewRun::new(run, self.work.source.clone()), None),
             Err(defect) => self.notify(defect),
         }
     }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, RunAction};
 use raftworks_sim::Time;
-use raftworks_view::app::branches::{BranchTree, SavedRun};
+use raftworks_view::app::branches::BranchTree;
+use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::{EmbedSettings, ScenarioSource};
 use raftworks_view::timeline::Clip;
 
@@ -40,7 +41,7 @@ impl Playback {
     /// Replaces the run with a finished one that ends at `end_us`, and pauses.
     pub fn load_finished(&mut self, run: Run, end_us: u64) {
         self.pause();
-        self.load(SavedRun::new(run, ScenarioSource::Text(String::new())));
+        self.load(NewRun::new(run, ScenarioSource::Text(String::new())));
         self.origin = Origin::Finished;
         self.clip.range.end = Some(Position::at(Time(end_us.max(MIN_LENGTH_US))));
     }
@@ -56,7 +57,7 @@ impl Playback {
             let scenario = Arc::clone(self.run.scenario());
             let actions = self.clip.actions.clone();
             self.run = Run::replay(scenario, self.run.seed(), actions).with_event_index();
-            self.tree = BranchTree::new("");
+            self.work.tree = BranchTree::default();
             self.next_generation();
         }
         self.prompts.reset();

@@ -110,7 +110,7 @@ impl Playback {
     fn return_to(&mut self, step: &FigureStep) {
         if !self.run.actions().is_empty() {
             self.run = scripted_run(&self.run);
-            self.tree = BranchTree::new("");
+            self.work.tree = BranchTree::default();
             self.next_generation();
         }
         self.seek(Position::after(step.hold.moment));

@@ -1,18 +1,21 @@
 //! Converts between a playback and a share link.
 
-use raftworks_scenario::Run;
-use raftworks_view::app::branches::SavedRun;
-use raftworks_view::app::history::HistoryStep;
-use raftworks_view::app::share_link::{self, ShareLink};
-use raftworks_view::t;
+use std::rc::Rc;
 
-use super::{Origin, Playback};
+use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::Time;
+use raftworks_view::app::document::{Bookmark, BranchState, Motion};
+use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::sandbox::NewRun;
+use raftworks_view::app::share_link::{self, ShareLink};
+
+use super::{Origin, Playback, Position};
 
 impl Playback {
-    /// Returns the URL fragment that reproduces the run and the playhead.
-    pub fn fragment(&self) -> String {
-        let link = ShareLink::from_run(&self.run, self.source.clone(), self.pacer.now().0);
-        share_link::encode(&link)
+    /// Returns the URL fragment that reproduces the run and the playhead, unless the run is too
+    /// long for a link.
+    pub fn fragment(&self) -> Option<String> {
+        share_link::encode_run(&self.run, &self.work.source, self.pacer.now().0)
     }
 
     /// Returns whether the playhead is where a link put it, exactly at the time of a caption.
@@ -21,59 +24,138 @@ impl Playback {
         self.origin == Origin::Link(self.run.moment()) && caption_time == Some(self.pacer.now())
     }
 
-    /// [Replaces](Playback::replace) the run with the unplayed `run` of `link`.
-    ///
-    /// The browser's Back button opens links to earlier states of the current run or its branches.
-    /// A link with the same scenario and seed therefore keeps the branches.
+    /// [Replaces](Playback::replace) the run with the unplayed `run` of `link`, unless the link
+    /// only names a position in the current branch. The run is then restored to that position.
     pub(in crate::player) fn open_link(
         &mut self,
         link: &ShareLink,
         run: Run,
         step: Option<HistoryStep>,
     ) {
-        let mut linked = SavedRun::new(run, link.source.clone());
-        self.switch_to_linked_branch(link);
-        if self.source != link.source || self.run.seed() != link.seed {
-            return self.replace(linked, step);
-        }
-
-        let tree = self.tree.clone();
-        if self.run.actions() == link.actions {
-            // It is the same run, so its redo stack still applies.
-            linked.undone = std::mem::take(&mut self.undone);
-            self.load(linked);
+        let is_same_cluster = self.has_cluster_of(link);
+        if is_same_cluster && self.run.actions() == link.actions {
+            self.reopen();
         } else {
-            self.replace(linked, step);
+            // A tab that cannot return to a replaced run keeps at least its other branches.
+            let tree = (is_same_cluster && step.is_none()).then(|| self.work.tree.clone());
+            self.replace(NewRun::new(run, link.source.clone()), step);
+            self.work.tree = tree.unwrap_or_default();
         }
-        self.tree = tree;
+
+        self.restore_later(Bookmark {
+            linked_moment: Some(link.moment),
+            provenance: link.provenance.clone(),
+            ..bookmark_of(link)
+        });
     }
 
-    /// Completes opening a link, once the run has reached the linked event.
-    pub(in crate::player) fn arrive_at(&mut self, link: &ShareLink) {
-        self.jump_to(link.time_us);
-        self.idle();
-        self.origin = Origin::Link(self.run.moment());
-        if let Some(version) = link.mismatched_version(&self.run) {
-            self.notify(t!("page-version-mismatch", version));
-        }
-        self.enter_challenge();
+    /// Has the run restored past its last action, so that the history and the timeline show all of
+    /// them.
+    pub(in crate::player) fn restore_later_actions(&mut self) {
+        let end = self.end_of_actions().min(share_link::MAX_MOMENT);
+        self.played = self.played.max(end);
     }
 
-    /// Switches to the branch that has the run of `link`, if there is one.
-    fn switch_to_linked_branch(&mut self, link: &ShareLink) {
-        let is_linked = |SavedRun { run, source, .. }: &SavedRun| {
-            *source == link.source && run.seed() == link.seed && run.actions() == link.actions
+    /// Returns whether `link` has this run's scenario and seed.
+    pub(in crate::player) fn has_cluster_of(&self, link: &ShareLink) -> bool {
+        self.work.source == link.source && self.run.seed() == link.seed
+    }
+
+    /// Returns to an earlier state of this run, which `link` from the browser's history names.
+    /// Whatever the user has done since then stays, ahead of the playhead or in another branch.
+    pub(in crate::player) fn revisit(&mut self, link: &ShareLink) {
+        let mut bookmark = Bookmark {
+            linked_moment: self.document().bookmark.linked_moment,
+            ..bookmark_of(link)
         };
-        let linked = self
-            .tree
-            .branches()
-            .iter()
-            .find(|branch| branch.stored.as_ref().is_some_and(is_linked));
+        self.reopen();
 
-        if let Some(branch) = linked
-            && !is_linked(&self.to_saved_run())
-        {
-            self.switch_branch(branch.id);
+        let exact = self.find_branch(&|actions| actions == link.actions);
+        if let Some(id) = exact {
+            self.take_branch(id);
+        } else if let Some(redone) = self.redone_up_to(&link.actions) {
+            self.set_branch(&redone);
+        } else if let Some(id) = self.find_branch(&|actions| actions.starts_with(&link.actions)) {
+            self.take_branch(id);
+            let next = &self.run.actions()[link.actions.len()];
+            if next.number < link.moment {
+                bookmark.position = Position {
+                    time: next.time,
+                    moment: Some(next.number),
+                };
+            }
+        } else {
+            self.fork_with(&link.actions);
         }
+
+        self.restore_later_actions();
+        self.restore_later(bookmark);
+    }
+
+    /// Loads the same run again, so that views treat it as newly opened.
+    fn reopen(&mut self) {
+        self.load_document(self.document(), self.run.fork(), self.entry.clone());
+    }
+
+    /// Returns a branch whose actions satisfy `is_wanted`, preferably the current one.
+    fn find_branch(&self, is_wanted: &dyn Fn(&[RunAction]) -> bool) -> Option<u32> {
+        if is_wanted(self.run.actions()) {
+            return Some(self.work.tree.current());
+        }
+        let mut branches = self.work.tree.branches();
+        let wanted = branches.find(|branch| {
+            let stored = branch.stored.as_ref();
+            stored.is_some_and(|state| is_wanted(&state.actions))
+        });
+        Some(wanted?.id)
+    }
+
+    /// Returns the current branch with `actions`, if Redo would lead there.
+    fn redone_up_to(&self, actions: &[RunAction]) -> Option<BranchState> {
+        let added = actions.strip_prefix(self.run.actions())?;
+        let (undone, redone) = self
+            .undone
+            .split_at(self.undone.len().checked_sub(added.len())?);
+        if !redone.iter().rev().eq(added) {
+            return None;
+        }
+
+        Some(BranchState {
+            actions: actions.to_vec(),
+            undone: undone.to_vec(),
+            ..BranchState::default()
+        })
+    }
+
+    /// Starts a branch that has `actions`, which differ from those of the current one.
+    fn fork_with(&mut self, actions: &[RunAction]) {
+        let branch = BranchState {
+            actions: actions.to_vec(),
+            ..BranchState::default()
+        };
+        let parent = self.branch_state_with_run();
+
+        let pairs = actions.iter().zip(&parent.actions);
+        let shared = pairs.take_while(|(action, other)| action == other).count();
+        let first_command = self.work.first_command(&actions[shared..]);
+        let name = super::branches::name_of(first_command);
+        let departures = [actions.get(shared), parent.actions.get(shared)];
+        let time = departures.into_iter().flatten().map(|next| next.time).min();
+
+        let tree = &mut self.work.tree;
+        tree.fork(name, time.unwrap_or_default(), Rc::new(parent));
+        self.set_branch(&branch);
+    }
+}
+
+fn bookmark_of(link: &ShareLink) -> Bookmark {
+    Bookmark {
+        position: Position {
+            time: Time(link.time_us),
+            moment: Some(link.moment),
+        },
+        motion: Motion::Idle,
+        linked_moment: None,
+        provenance: None,
     }
 }

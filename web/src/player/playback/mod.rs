@@ -7,6 +7,7 @@
 //! - `steps`, `prompts`: Next and Back; questions, bets and invitations.
 //! - `clip`: the range to which an embed or a recording is limited.
 //! - `actions`, `branches`, `undo`: changes to the run.
+//! - `document`, `replaced_runs`: the run as a value, and the runs that Undo returns to.
 //! - `figure`: the steps of an embed with one button.
 //! - `challenge`: the start of a challenge, its solution, and the way back from a mistake.
 //! - `link`: share links.
@@ -15,10 +16,12 @@ mod actions;
 pub(super) mod branches;
 mod challenge;
 mod clip;
+mod document;
 mod figure;
 mod link;
 mod play;
 mod prompts;
+mod replaced_runs;
 mod seek;
 mod steps;
 mod undo;
@@ -27,34 +30,40 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+pub(super) use document::IMMEDIATE_EVENTS;
 pub use prompts::Answer;
 use raftworks_scenario::{Run, RunAction};
 use raftworks_sim::Time;
-use raftworks_view::app::branches::{BranchTree, SavedRun};
+use raftworks_view::app::document::{Bookmark, Motion, Work};
 use raftworks_view::app::figure::Figure;
-use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
-use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
+use raftworks_view::app::sandbox::{DEFAULT_SERVERS, NewRun, new_cluster};
 pub use raftworks_view::timeline::Position;
 use raftworks_view::timeline::steps::{Hold, Steps};
 use raftworks_view::timeline::{Announcer, Pacer, Playhead, Speed, Stop};
+pub(super) use replaced_runs::ReplacedRun;
 pub use steps::StepPosition;
+
+use super::saved_runs::Entry;
 
 /// A run and the state of its playback.
 pub struct Playback {
     run: Run,
-    pub(super) source: ScenarioSource,
+    /// The scenario, the draft and the branches, of which `run` is the current one.
+    pub work: Work,
     /// Redo stack, with the most recently undone action last.
     undone: Vec<RunAction>,
-    /// The branches, of which `run` is the current one.
-    pub tree: BranchTree<SavedRun>,
-    history: undo::History,
+    /// Number of events that had been played when the run was left, until it is restored that far.
+    played: u64,
+    /// The run's place among the saved runs.
+    pub(super) entry: Entry,
+    pub(super) replaced: replaced_runs::ReplacedRuns,
     /// Identifies the event history. No two playbacks share a generation.
     pub(super) generation: u64,
     run_id: u64,
     /// The way in which the run got here.
     pub origin: Origin,
-    /// The position to which a run from session storage has yet to be replayed.
-    pub(super) unplayed_link: Option<ShareLink>,
+    /// The place at which the run continues after [`Wait::Restore`].
+    restores_to: Bookmark,
 
     pacer: Pacer,
     /// The speed that the user or the embedding page has chosen.
@@ -107,6 +116,8 @@ enum Wait {
     /// A seek needs events that take long to simulate, or that a worker has yet to deliver.
     /// Playback continues afterward if `then_plays` is set.
     Seek { target: Position, then_plays: bool },
+    /// The run has yet to be replayed to where it was left.
+    Restore,
 }
 
 /// The point at which playback is going to pause. Any seek or action cancels it.
@@ -140,18 +151,19 @@ impl Default for Playback {
 
 impl Playback {
     /// Creates a paused playback.
-    pub fn new(saved: SavedRun) -> Playback {
+    pub fn new(new: NewRun) -> Playback {
         Playback {
-            pacer: Pacer::at(&saved.run, saved.run.world().now()),
-            run: saved.run,
-            source: saved.source,
-            undone: saved.undone,
-            tree: BranchTree::new(""),
-            history: undo::History::default(),
+            pacer: Pacer::at(&new.run, new.run.world().now()),
+            work: Work::new(new.source, new.run.scenario()),
+            run: new.run,
+            undone: Vec::new(),
+            played: 0,
+            entry: Entry::new(),
+            replaced: replaced_runs::ReplacedRuns::default(),
             generation: new_generation(),
             run_id: new_generation(),
             origin: Origin::Opened,
-            unplayed_link: None,
+            restores_to: Bookmark::default(),
             speed: Speed::default(),
             wait: Some(Wait::Idle),
             destination: None,
@@ -188,6 +200,7 @@ impl Playback {
             playing: match self.wait {
                 None => true,
                 Some(Wait::Seek { then_plays, .. }) => then_plays,
+                Some(Wait::Restore) => self.restores_to.motion == Motion::Playing,
                 Some(Wait::User | Wait::Idle | Wait::Dialog | Wait::Selection) => false,
             },
         }
@@ -209,15 +222,19 @@ impl Playback {
         });
     }
 
-    /// Replaces the run and its branches. The speed and the undo history stay.
-    pub(super) fn load(&mut self, saved: SavedRun) {
-        debug_assert!(saved.run.event_index().is_some(), "views need the index");
-        self.set_run(saved);
+    /// Replaces the run and its branches. The speed and the replaced runs stay.
+    pub(super) fn load(&mut self, new: NewRun) {
+        debug_assert!(new.run.event_index().is_some(), "views need the index");
+        self.work = Work::new(new.source, new.run.scenario());
+        self.work.inherited = new.run.actions().to_vec();
+        self.run = new.run;
+        self.undone.clear();
+        self.played = 0;
+        self.entry = Entry::new();
+        self.next_generation();
         self.run_id = self.generation;
 
-        self.tree = BranchTree::new("");
         self.origin = Origin::Opened;
-        self.unplayed_link = None;
         self.notice = None;
         self.clip = clip::ClipState::default();
         self.figure = None;
@@ -230,22 +247,6 @@ impl Playback {
 
         self.jump_to(self.run.world().now().0);
         self.enter_challenge();
-    }
-
-    /// Replaces the run, its source and its redo stack. The caller must set the playhead.
-    fn set_run(&mut self, saved: SavedRun) {
-        self.run = saved.run;
-        self.source = saved.source;
-        self.undone = saved.undone;
-        self.next_generation();
-    }
-
-    fn to_saved_run(&self) -> SavedRun {
-        SavedRun {
-            run: self.run.fork(),
-            source: self.source.clone(),
-            undone: self.undone.clone(),
-        }
     }
 
     /// Invalidates everything that was derived from the event history.

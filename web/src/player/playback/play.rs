@@ -2,6 +2,7 @@
 
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
+use raftworks_view::app::document::Motion;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::journal::user_requests_since;
 use raftworks_view::markup::emphasis;
@@ -14,6 +15,10 @@ impl Playback {
     /// Starts playback. At the end of a clip, starts over. An aborted run and a challenge stay
     /// paused.
     pub fn play(&mut self) {
+        if self.is_restoring() {
+            self.restores_to.motion = Motion::Playing;
+            return;
+        }
         if self.wait.is_some() && self.is_at_end() {
             self.start_over();
         }
@@ -26,6 +31,7 @@ impl Playback {
     pub fn pause(&mut self) {
         match &mut self.wait {
             Some(Wait::Seek { then_plays, .. }) => *then_plays = false,
+            Some(Wait::Restore) => self.restores_to.motion = Motion::Paused,
             wait => *wait = Some(Wait::User),
         }
     }
@@ -225,6 +231,7 @@ impl Playback {
     }
 
     pub(super) fn head_for(&mut self, destination: Destination) {
+        self.cancel_restoring();
         self.destination = Some(destination);
         self.wait = None;
         self.pacer.skip_reading();

@@ -2,6 +2,7 @@
 
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
+use raftworks_view::app::document::Motion;
 use raftworks_view::timeline::{Announcer, Position};
 
 use super::{Playback, Wait};
@@ -73,14 +74,28 @@ impl Playback {
     pub fn seek_target(&self) -> Option<Position> {
         match self.wait {
             Some(Wait::Seek { target, .. }) => Some(target),
+            Some(Wait::Restore) => Some(self.restore_target()),
             _ => None,
+        }
+    }
+
+    /// Continues toward the [`Playback::seek_target`], if there is one.
+    pub(in crate::player) fn continue_seek(&mut self, is_over_budget: &dyn Fn(u64) -> bool) {
+        match self.wait {
+            Some(Wait::Seek { target, .. }) => self.seek_within(target, is_over_budget),
+            Some(Wait::Restore) => self.continue_restoring(is_over_budget),
+            _ => {}
         }
     }
 
     /// Gives up the seek target, if any, and leaves the playhead where it is.
     pub fn end_seek(&mut self) {
-        if let Some(Wait::Seek { then_plays, .. }) = self.wait {
-            self.wait = if then_plays { None } else { Some(Wait::User) };
+        if matches!(self.wait, Some(Wait::Seek { .. } | Wait::Restore)) {
+            self.wait = match self.motion() {
+                Motion::Playing => None,
+                Motion::Paused => Some(Wait::User),
+                Motion::Idle => Some(Wait::Idle),
+            };
         }
     }
 
@@ -107,7 +122,11 @@ impl Playback {
 }
 
 /// Moves `run` toward `target`. Returns `false` if it can get closer later.
-fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> bool) -> bool {
+pub(super) fn approach(
+    run: &mut Run,
+    target: Position,
+    is_over_budget: &dyn Fn(u64) -> bool,
+) -> bool {
     // Checkpoints make seeking quick up to the frontier, the last event simulated so far. Only new
     // events need a budget.
     let frontier = run.frontier();

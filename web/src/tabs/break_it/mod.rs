@@ -12,7 +12,9 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::explain::counterexample::{Counterexample, CounterexampleStep};
-use raftworks_view::explain::rule_story::{RuleStory, forbidden_step};
+use raftworks_view::explain::rule_story::{
+    RuleStory, forbidden_step, prevented_step, repaired_rule,
+};
 use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::join_sentences;
 use raftworks_view::{describe, t};
@@ -41,6 +43,8 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
 #[derive(PartialEq)]
 struct BreakItView {
     disabled_rules: Vec<Rule>,
+    /// The rule that the user has enabled again, for a second run of its scenario.
+    repaired_rule: Option<Rule>,
     title: String,
     description: String,
     generation: u64,
@@ -53,21 +57,13 @@ impl BreakItView {
         let (title, description) = title_and_description(run);
         BreakItView {
             disabled_rules: run.world().disabled_rules(),
+            repaired_rule: player.read(|playback| repaired_rule(playback.work.source.text(), run)),
             title,
             description,
             generation: player.generation(),
             has_stop: player.read(Playback::has_stop),
         }
     }
-}
-
-/// A second run of a rule's scenario, after the user has enabled the rule again.
-struct Rerun {
-    rule: Rule,
-    /// The description of the step that the rule prevents.
-    prevented: Option<String>,
-    /// The player's generation during the rerun. Any other means that the run has changed since.
-    generation: u64,
 }
 
 /// Shows the list of rules, or the consequences of the one that is disabled.
@@ -86,12 +82,12 @@ fn BreakIt(props: &BreakItProps) -> Html {
         Rc::clone(&forbidden),
         |forbidden, run, _| describe_if_taken(Option::as_ref(forbidden)?, run),
     );
-    let rerun = use_state(|| None::<Rerun>);
+    let prevented = use_memo((view.generation, view.repaired_rule), |&(_, rule)| {
+        player.with(|run, _| Some(prevented_step(run, rule?)?.sentence))
+    });
 
-    if let Some(rerun) = &*rerun
-        && rerun.generation == view.generation
-    {
-        return rule_enabled_caption(ui, rerun.rule, rerun.prevented.as_deref());
+    if let Some(rule) = view.repaired_rule {
+        return rule_enabled_caption(ui, rule, prevented.as_deref());
     }
     if view.disabled_rules.is_empty() {
         return html! { <RuleList ..ui.clone() /> };
@@ -108,14 +104,10 @@ fn BreakIt(props: &BreakItProps) -> Html {
         },
     };
 
-    let enable = |rule: Rule| {
-        let prevented = (*forbidden).clone().map(|step| step.sentence);
-        on_enable_rule(player, rule, prevented, rerun.setter())
-    };
     let footer = html! {
         <div class="button-row">
             if let [rule] = view.disabled_rules[..] {
-                { text_button("pill", "enable-rule", t!("break-it-enable"), enable(rule)) }
+                { text_button("pill", "enable-rule", t!("break-it-enable"), on_enable_rule(player, rule)) }
             }
             { another_rule_button(player, "plain") }
             if view.has_stop {
@@ -133,27 +125,12 @@ fn describe_if_taken(step: &CounterexampleStep, run: &Run) -> Option<String> {
     has_happened.then(|| t!("break-it-forbidden", step = step.sentence))
 }
 
-/// Returns a click handler that plays the scenario with `rule` enabled, and records that rerun
-/// unless it fails too.
-fn on_enable_rule(
-    player: &Player,
-    rule: Rule,
-    prevented: Option<String>,
-    rerun: UseStateSetter<Option<Rerun>>,
-) -> Callback<MouseEvent> {
+/// Returns a click handler that plays the scenario with `rule` enabled.
+fn on_enable_rule(player: &Player, rule: Rule) -> Callback<MouseEvent> {
     let player = player.clone();
     Callback::from(move |_: MouseEvent| {
         let story = player.with(|run, _| RuleStory::repaired(run.scenario(), rule));
-        let holds = !story.fails;
         play(&player, story);
-
-        if holds {
-            rerun.set(Some(Rerun {
-                rule,
-                prevented: prevented.clone(),
-                generation: player.generation(),
-            }));
-        }
     })
 }
 
@@ -241,7 +218,8 @@ pub(crate) fn disable_rule(player: &Player, rule: Rule) {
 }
 
 fn play(player: &Player, story: RuleStory) {
-    player.open_in_current_tab(story.scenario);
+    let text = story.text();
+    player.open_with_text(story.scenario, text);
     player.seek_time(story.start.0);
     player.update(|playback| playback.play_to(story.stop));
 }

@@ -53,6 +53,7 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
             if is_free_play {
                 <div class={classes!("free-play", is_untouched.then_some("is-untouched"))}>
                     <panels::Faults ..ui.clone() />
+                    <panels::LatestRun player={ui.player.clone()} />
                     <p class="quiet" data-part="fault-hint">{ t!("faults-hint") }</p>
                     <h2>{ t!("player-history") }</h2>
                     <panels::History ..ui.clone() />

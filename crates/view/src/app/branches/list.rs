@@ -1,8 +1,6 @@
 //! View model of the branch menu.
 
-use raftworks_scenario::Run;
-
-use super::{Branch, BranchTree, SavedRun};
+use super::{Branch, BranchTree, MAX_BRANCHES};
 use crate::t;
 
 /// An entry in the list of branches.
@@ -14,7 +12,7 @@ pub struct BranchView {
     pub name: String,
     /// Number of ancestors in the branch tree.
     pub depth: usize,
-    /// The fork point. A root has none, and neither has a branch without an event after its fork.
+    /// The fork point. A root has none.
     pub forked_from: Option<ForkView>,
     /// Whether this is the current branch.
     pub current: bool,
@@ -29,33 +27,35 @@ pub struct ForkView {
     pub time_us: u64,
 }
 
-/// Lists all branches, oldest first. `run` is the run of the current branch.
-pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
+/// Lists all branches, oldest first.
+pub fn branches<R>(tree: &BranchTree<R>) -> Vec<BranchView> {
     tree.branches()
-        .iter()
-        .map(|branch| {
-            let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
-            BranchView {
-                id: branch.id,
-                name: branch_name(branch),
-                depth: tree.depth(branch.id),
-                forked_from: forked_from(tree, branch, run),
-                current: branch.id == tree.current(),
-            }
+        .map(|branch| BranchView {
+            id: branch.id,
+            name: branch_name(branch),
+            depth: tree.depth(branch.id),
+            forked_from: forked_from(tree, branch.id),
+            current: branch.id == tree.current(),
         })
         .collect()
 }
 
-fn forked_from(
-    tree: &BranchTree<SavedRun>,
-    branch: &Branch<SavedRun>,
-    run: &Run,
-) -> Option<ForkView> {
-    let fork = branch.fork?;
-    let first_event = run.event_index()?.summaries().get(fork.moment as usize)?;
+/// Returns the sentence that names the last removed branch, if that can be taken back.
+pub fn removal_notice<R>(tree: &BranchTree<R>) -> Option<String> {
+    let branch = tree.last_removed()?;
+    let name = branch_name(branch);
+    Some(if branch.removal?.is_evicted {
+        t!("branch-evicted", name, limit = MAX_BRANCHES)
+    } else {
+        t!("branch-deleted", name)
+    })
+}
+
+fn forked_from<R>(tree: &BranchTree<R>, id: u32) -> Option<ForkView> {
+    let fork = tree.visible_fork(id)?;
     Some(ForkView {
         parent_name: branch_name(tree.get(fork.parent)?),
-        time_us: first_event.time.0,
+        time_us: fork.time.0,
     })
 }
 

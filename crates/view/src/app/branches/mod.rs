@@ -2,62 +2,49 @@
 //! different. Each alternative is a *branch*, and together they form a tree.
 //!
 //! When the user rewinds and acts in the past, the run forks into a new branch, and the old future
-//! is kept. The player owns the run of the current branch; the tree stores all the others. Runs
-//! share their storage, so a stored branch is cheap.
+//! is kept. The player owns the state of the current branch; the tree stores all the others.
+//!
+//! A branch that is removed is only hidden at first, so that the user can take it back.
 
 pub mod list;
-mod persistence;
 
-use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::Time;
 
-use crate::app::share_link::ScenarioSource;
 use crate::i18n::time;
 use crate::t;
 
-/// Maximum number of branches. Beyond it, forking evicts the oldest branch other than the new
-/// branch's parent.
-pub const MAX_BRANCHES: usize = 16;
-
-/// The stored state of a branch that is not current.
-#[derive(Clone, Debug)]
-pub struct SavedRun {
-    /// The branch's run.
-    pub run: Run,
-    /// The scenario that the run was created from.
-    pub source: ScenarioSource,
-    /// Redo stack: the undone actions, most recently undone last.
-    pub undone: Vec<RunAction>,
-}
-
-impl SavedRun {
-    /// Creates a saved run with an empty redo stack.
-    pub fn new(run: Run, source: ScenarioSource) -> SavedRun {
-        SavedRun {
-            run,
-            source,
-            undone: Vec::new(),
-        }
-    }
-}
+/// Maximum number of branches. One more evicts the oldest that is neither current nor its parent.
+pub const MAX_BRANCHES: usize = 100;
 
 /// The point at which a branch diverges from its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fork {
     /// ID of the parent branch.
     pub parent: u32,
-    /// Number of events shared with the parent.
-    pub moment: u64,
+    /// Time of the first event that the branch does not share with its parent.
+    pub time: Time,
+}
+
+/// The mark of a branch that has been removed, but can be taken back.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Removal {
+    /// A number that is higher for later removals.
+    pub order: u32,
+    /// Whether it had to make room. Otherwise the user deleted it.
+    pub is_evicted: bool,
 }
 
 /// A branch, with stored state of type `R`.
 #[derive(Clone, Debug)]
 pub struct Branch<R> {
-    /// Unique ID, never reused within a tree.
+    /// ID that is unique within the tree.
     pub id: u32,
-    /// Display name. Empty for the original branch until the user renames it.
+    /// Display name, which is empty for the original branch.
     pub name: String,
-    /// The fork point, or `None` for a root.
+    /// The fork point, or `None` for a root. The parent may have been removed.
     pub fork: Option<Fork>,
+    /// The mark of a removed branch.
+    pub removal: Option<Removal>,
     /// The stored state, or `None` while this is the current branch.
     pub stored: Option<R>,
 }
@@ -65,41 +52,67 @@ pub struct Branch<R> {
 /// A tree of branches, exactly one of which is current.
 ///
 /// ```
+/// use raftworks_sim::Time;
 /// use raftworks_view::app::branches::BranchTree;
 ///
-/// let mut tree = BranchTree::new("original");
-/// let branch = tree.fork("crash 1".to_owned(), 100, "first run");
+/// let mut tree = BranchTree::default();
+/// let branch = tree.fork("crash 1".to_owned(), Time(100), "first run");
 /// assert_eq!(tree.current(), branch);
 ///
 /// // Switching stores the current run and hands back the other one.
-/// assert_eq!(tree.switch(0, "second run"), Ok("first run"));
+/// assert_eq!(tree.switch(0, "second run"), Some("first run"));
 /// ```
 #[derive(Clone, Debug)]
 pub struct BranchTree<R> {
-    /// The branches, oldest first.
+    /// The branches, oldest first. One that was taken back after its eviction counts as new.
     branches: Vec<Branch<R>>,
     /// The ID of the one branch whose `stored` is `None`.
     current: u32,
-    next_id: u32,
+}
+
+impl<R> Default for BranchTree<R> {
+    /// Creates a tree with a single branch, which has ID 0 and is current.
+    fn default() -> BranchTree<R> {
+        let original = Branch {
+            id: 0,
+            name: String::new(),
+            fork: None,
+            removal: None,
+            stored: None,
+        };
+        BranchTree {
+            branches: vec![original],
+            current: 0,
+        }
+    }
 }
 
 impl<R> BranchTree<R> {
-    /// Creates a tree with a single branch, which has ID 0 and is current.
-    pub fn new(name: &str) -> BranchTree<R> {
-        BranchTree {
-            branches: vec![Branch {
-                id: 0,
-                name: name.to_owned(),
-                fork: None,
-                stored: None,
-            }],
-            current: 0,
-            next_id: 1,
+    /// Builds a tree from branches that all have their state, and returns it with the state of
+    /// `current`. Returns `None` if they do not form a tree.
+    pub fn from_branches(branches: Vec<Branch<R>>, current: u32) -> Option<(BranchTree<R>, R)> {
+        let mut tree = BranchTree { branches, current };
+        for (index, branch) in tree.branches.iter().enumerate() {
+            // A parent is older than its children, so there is no cycle.
+            let has_bad_parent = branch.fork.is_some_and(|fork| fork.parent >= branch.id);
+            if has_bad_parent || tree.index_of(branch.id) != Some(index) {
+                return None;
+            }
         }
+
+        let state = tree.take(current)?;
+        Some((tree, state))
     }
 
-    /// Returns all branches, oldest first.
-    pub fn branches(&self) -> &[Branch<R>] {
+    /// Returns the branches that have not been removed, oldest first.
+    pub fn branches(&self) -> impl Iterator<Item = &Branch<R>> {
+        self.branches
+            .iter()
+            .filter(|branch| branch.removal.is_none())
+    }
+
+    /// Returns all branches, including those that can be taken back.
+    pub fn all(&self) -> &[Branch<R>] {
         &self.branches
     }
 
@@ -110,99 +123,165 @@ impl<R> BranchTree<R> {
 
     /// Returns the branch with this ID, if it exists.
     pub fn get(&self, id: u32) -> Option<&Branch<R>> {
-        self.branches.iter().find(|branch| branch.id == id)
+        self.branches.get(self.index_of(id)?)
     }
 
-    fn get_mut(&mut self, id: u32) -> Option<&mut Branch<R>> {
-        self.branches.iter_mut().find(|branch| branch.id == id)
-    }
-
-    /// Forks the current branch after `moment` events, makes the new branch current and returns its
-    /// ID. `stored` becomes the parent's stored state.
-    pub fn fork(&mut self, name: String, moment: u64, stored: R) -> u32 {
+    /// Forks the current branch at `time`, makes the new branch current and returns its ID.
+    /// `stored` becomes the parent's stored state.
+    pub fn fork(&mut self, name: String, time: Time, stored: R) -> u32 {
         let parent = self.current;
         self.store_current(stored);
 
-        let id = self.next_id;
-        self.next_id += 1;
+        let last_id = self.branches.iter().map(|branch| branch.id).max();
+        self.current = last_id.unwrap_or_default() + 1;
         self.branches.push(Branch {
-            id,
+            id: self.current,
             name,
-            fork: Some(Fork { parent, moment }),
+            fork: Some(Fork { parent, time }),
+            removal: None,
             stored: None,
         });
-        self.current = id;
-
-        if self.branches.len() > MAX_BRANCHES {
-            let oldest = self
-                .branches
-                .iter()
-                .map(|branch| branch.id)
-                .find(|&other| other != parent && other != id);
-            if let Some(oldest) = oldest {
-                self.remove(oldest);
-            }
-        }
-        id
+        self.evict_except(parent);
+        self.current
     }
 
     /// Makes branch `id` current and returns its state. `active` is stored in the previously
-    /// current branch.
-    ///
-    /// # Errors
-    ///
-    /// Returns `active` and changes nothing if the branch does not exist or is already current.
-    pub fn switch(&mut self, id: u32, active: R) -> Result<R, R> {
-        let Some(taken) = self.get_mut(id).and_then(|branch| branch.stored.take()) else {
-            return Err(active);
-        };
-
+    /// current branch. Changes nothing if the branch is missing, removed or already current.
+    pub fn switch(&mut self, id: u32, active: R) -> Option<R> {
+        let taken = self.take(id)?;
         self.store_current(active);
         self.current = id;
-        Ok(taken)
+        Some(taken)
     }
 
-    fn store_current(&mut self, stored: R) {
-        if let Some(branch) = self.get_mut(self.current) {
-            branch.stored = Some(stored);
-        }
+    /// Deletes a branch in a way that can be taken back. Does nothing for the current branch.
+    pub fn delete(&mut self, id: u32) {
+        let is_evicted = false;
+        self.remove(id, is_evicted);
     }
 
-    /// Removes a branch and attaches its children to its parent. Does nothing for the current
-    /// branch.
-    pub fn remove(&mut self, id: u32) {
-        if id == self.current {
+    /// Returns the most recently removed branch that can be taken back.
+    pub fn last_removed(&self) -> Option<&Branch<R>> {
+        let removed = self.branches.iter();
+        removed
+            .filter(|branch| branch.removal.is_some())
+            .max_by_key(|branch| branch.removal.map(|removal| removal.order))
+    }
+
+    /// Takes back the [last removal](BranchTree::last_removed). If the tree is full, another
+    /// branch is evicted instead.
+    pub fn take_back(&mut self) {
+        let Some(index) = self.last_removed().and_then(|last| self.index_of(last.id)) else {
             return;
+        };
+
+        let id = self.branches[index].id;
+        let removal = self.branches[index].removal.take();
+        if removal.is_some_and(|removal| removal.is_evicted) {
+            let kept = self.branches.remove(index);
+            self.branches.push(kept);
         }
+        self.evict_except(id);
+    }
 
-        let fork = self.get(id).and_then(|branch| branch.fork);
-        self.branches.retain(|branch| branch.id != id);
+    /// Makes all removals final.
+    pub fn forget_removed(&mut self) {
+        while let Some(last) = self.last_removed() {
+            self.forget(last.id);
+        }
+    }
 
-        // A child shares with its grandparent only the events before both forks.
-        for branch in &mut self.branches {
-            if let Some(child) = branch.fork
-                && child.parent == id
-            {
-                branch.fork = fork.map(|fork| Fork {
-                    parent: fork.parent,
-                    moment: fork.moment.min(child.moment),
-                });
+    /// Returns the point at which a branch left its nearest ancestor that has not been removed.
+    pub fn visible_fork(&self, id: u32) -> Option<Fork> {
+        let mut fork = self.get(id)?.fork?;
+        loop {
+            let parent = self.get(fork.parent)?;
+            if parent.removal.is_none() {
+                return Some(fork);
             }
+            fork = fork.skipping_parent(parent.fork)?;
         }
     }
 
     /// Returns the number of ancestors of a branch.
     pub fn depth(&self, id: u32) -> usize {
-        let mut depth = 0;
-        let mut ancestor = self.get(id);
-        // The bound ends the loop even if a restored tree has a cycle.
-        while let Some(fork) = ancestor.and_then(|branch| branch.fork)
-            && depth < MAX_BRANCHES
-        {
-            depth += 1;
-            ancestor = self.get(fork.parent);
+        let forks =
+            std::iter::successors(self.visible_fork(id), |fork| self.visible_fork(fork.parent));
+        forks.count()
+    }
+
+    fn index_of(&self, id: u32) -> Option<usize> {
+        self.branches.iter().position(|branch| branch.id == id)
+    }
+
+    fn take(&mut self, id: u32) -> Option<R> {
+        let index = self.index_of(id)?;
+        let branch = &mut self.branches[index];
+        branch.stored.take_if(|_| branch.removal.is_none())
+    }
+
+    fn store_current(&mut self, stored: R) {
+        if let Some(index) = self.index_of(self.current) {
+            self.branches[index].stored = Some(stored);
         }
-        depth
+    }
+
+    /// If there are too many branches, removes the oldest that is neither current nor `spared`.
+    fn evict_except(&mut self, spared: u32) {
+        let mut ids = self.branches().map(|branch| branch.id);
+        let oldest = ids.find(|&id| id != spared && id != self.current);
+        drop(ids);
+
+        if let Some(oldest) = oldest
+            && self.branches().count() > MAX_BRANCHES
+        {
+            let is_evicted = true;
+            self.remove(oldest, is_evicted);
+        }
+    }
+
+    fn remove(&mut self, id: u32, is_evicted: bool) {
+        let Some(index) = self.index_of(id).filter(|_| id != self.current) else {
+            return;
+        };
+        let last = self.last_removed().and_then(|last| last.removal);
+        let order = last.map_or(0, |last| last.order + 1);
+        self.branches[index].removal = Some(Removal { order, is_evicted });
+
+        // The user has been told of each removal, and has let as many pass as the tree holds.
+        let expired = self.branches.iter().find(|branch| {
+            branch
+                .removal
+                .is_some_and(|removal| removal.order + MAX_BRANCHES as u32 <= order)
+        });
+        if let Some(expired) = expired {
+            self.forget(expired.id);
+        }
+    }
+
+    /// Drops a branch for good, and attaches its children to its parent.
+    fn forget(&mut self, id: u32) {
+        let Some(index) = self.index_of(id) else {
+            return;
+        };
+        let forgotten = self.branches.remove(index);
+        for branch in &mut self.branches {
+            if let Some(fork) = branch.fork
+                && fork.parent == id
+            {
+                branch.fork = fork.skipping_parent(forgotten.fork);
+            }
+        }
+    }
+}
+
+impl Fork {
+    /// Returns the fork from the grandparent, with which a branch shares only the events before
+    /// both forks.
+    fn skipping_parent(self, parents_fork: Option<Fork>) -> Option<Fork> {
+        let Fork { parent, time } = parents_fork?;
+        let time = time.min(self.time);
+        Some(Fork { parent, time })
     }
 }
 
@@ -215,68 +294,72 @@ pub fn fork_label(name: &str, time_us: u64) -> String {
 mod tests {
     use super::*;
 
+    fn ids<R>(tree: &BranchTree<R>) -> Vec<u32> {
+        tree.branches().map(|branch| branch.id).collect()
+    }
+
     #[test]
     fn fork_and_switch_preserve_stored_runs() {
-        let mut tree = BranchTree::new("original");
-        let one = tree.fork("crash 1".to_owned(), 100, "the first run");
-        assert_eq!((tree.current(), tree.branches().len()), (one, 2));
-        assert_eq!(tree.get(0).unwrap().stored, Some("the first run"));
+        let mut tree = BranchTree::default();
+        let one = tree.fork("crash 1".to_owned(), Time(100), "the first run");
+        assert_eq!((tree.current(), ids(&tree)), (one, vec![0, one]));
 
-        assert_eq!(tree.switch(0, "the crashed run"), Ok("the first run"));
-        let two = tree.fork("crash 2".to_owned(), 50, "the first run again");
-        assert_eq!(
-            tree.get(two).unwrap().fork,
-            Some(Fork {
-                parent: 0,
-                moment: 50
-            })
-        );
+        assert_eq!(tree.switch(0, "the crashed run"), Some("the first run"));
+        let two = tree.fork("crash 2".to_owned(), Time(50), "the first run again");
+        let (parent, time) = (0, Time(50));
+        assert_eq!(tree.visible_fork(two), Some(Fork { parent, time }));
         assert_eq!(tree.get(one).unwrap().stored, Some("the crashed run"));
 
-        assert_eq!(tree.switch(9, "lost?"), Err("lost?"), "nothing is lost");
-        assert_eq!(
-            tree.switch(two, "lost?"),
-            Err("lost?"),
-            "the branch is already current"
-        );
+        assert_eq!(tree.switch(9, "missing"), None);
+        assert_eq!(tree.switch(two, "already current"), None);
+        assert_eq!(tree.current(), two);
     }
 
     #[test]
-    fn removing_a_branch_reparents_its_children() {
-        let mut tree = BranchTree::new("original");
-        let one = tree.fork("one".to_owned(), 100, ());
-        let two = tree.fork("two".to_owned(), 300, ());
-        let three = tree.fork("three".to_owned(), 400, ());
+    fn the_children_of_a_deleted_branch_move_up_until_it_is_taken_back() {
+        let mut tree = BranchTree::default();
+        let one = tree.fork("one".to_owned(), Time(100), ());
+        let two = tree.fork("two".to_owned(), Time(300), ());
+        let three = tree.fork("three".to_owned(), Time(400), ());
         assert_eq!((tree.depth(0), tree.depth(three)), (0, 3));
+        let fork = |parent, time| Some(Fork { parent, time });
 
-        tree.remove(one);
-        assert_eq!(
-            tree.get(two).unwrap().fork,
-            Some(Fork {
-                parent: 0,
-                moment: 100
-            })
-        );
+        tree.delete(one);
+        assert_eq!(tree.visible_fork(two), fork(0, Time(100)));
+        assert_eq!(tree.switch(one, ()), None);
+        tree.take_back();
+        assert_eq!(tree.visible_fork(two), fork(one, Time(300)));
+        assert_eq!(ids(&tree), [0, one, two, three]);
 
-        tree.remove(three);
-        assert!(tree.get(three).is_some(), "the current branch stays");
+        tree.delete(three);
+        tree.delete(one);
+        tree.forget_removed();
+        tree.take_back();
+        assert_eq!(ids(&tree), [0, two, three], "the current branch stays");
+        assert_eq!(tree.visible_fork(two), fork(0, Time(100)));
 
-        tree.remove(0);
-        assert_eq!(tree.get(two).unwrap().fork, None);
-        assert_eq!(tree.depth(three), 1);
+        tree.delete(0);
+        assert_eq!((tree.visible_fork(two), tree.depth(three)), (None, 1));
     }
 
     #[test]
-    fn branch_count_is_bounded() {
-        let mut tree = BranchTree::new("original");
-        for number in 0..100 {
-            tree.fork(format!("branch {number}"), number, number);
+    fn keeping_an_evicted_branch_evicts_the_next_oldest() {
+        let mut tree = BranchTree::default();
+        for number in 1..MAX_BRANCHES {
+            tree.fork(String::new(), Time(0), number);
         }
-        assert_eq!(tree.branches().len(), MAX_BRANCHES);
-        let unstored = tree
-            .branches()
-            .iter()
-            .filter(|branch| branch.stored.is_none());
-        assert_eq!(unstored.count(), 1);
+        assert!(tree.last_removed().is_none());
+
+        tree.fork(String::new(), Time(0), 0);
+        assert_eq!(tree.last_removed().unwrap().id, 0);
+        tree.take_back();
+        assert_eq!(tree.last_removed().unwrap().id, 1);
+        assert!(ids(&tree).contains(&0));
+
+        for number in 0..3 * MAX_BRANCHES {
+            tree.fork(String::new(), Time(0), number);
+        }
+        assert_eq!(ids(&tree).len(), MAX_BRANCHES);
+        assert_eq!(tree.all().len(), 2 * MAX_BRANCHES);
     }
 }

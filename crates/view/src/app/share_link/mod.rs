@@ -44,10 +44,12 @@ pub const RECORDING_PARAMETER: &str = "recording";
 pub const RECORDING_FILE: &str = "file";
 /// Maximum length of a fragment, in bytes.
 pub const MAX_BYTES: usize = 256 * 1024;
+/// Room that a link leaves for parameters such as `tab` and `present`.
+const MAX_NAVIGATION_BYTES: usize = 64;
 /// Maximum number of actions in a link.
 pub const MAX_ACTIONS: usize = 1_000;
 /// Maximum playhead position in a link, in events.
-const MAX_MOMENT: u64 = 2_000_000;
+pub const MAX_MOMENT: u64 = 2_000_000;
 /// Length of a digest in hexadecimal digits.
 const DIGEST_LEN: usize = 16;
 /// Maximum playhead time in a link: ten hours.
@@ -96,6 +98,30 @@ impl ScenarioSource {
             None => ScenarioSource::Text(text),
         }
     }
+
+    /// Returns the scenario's text.
+    pub fn text(&self) -> &str {
+        match self {
+            // The key was taken from a `ScenarioFile`, so the lookup succeeds.
+            ScenarioSource::BuiltIn(key) => scenarios::find(key).map_or("", |file| file.text()),
+            ScenarioSource::Text(text) => text,
+        }
+    }
+}
+
+impl Provenance {
+    /// Identifies `run` up to its playhead.
+    pub fn of(run: &Run) -> Provenance {
+        Provenance {
+            engine: env!("CARGO_PKG_VERSION").to_owned(),
+            digest: run.world().digest().to_string(),
+        }
+    }
+
+    /// Returns whether `run` has had the same events up to its playhead.
+    pub fn matches(&self, run: &Run) -> bool {
+        self.digest == run.world().digest().to_string()
+    }
 }
 
 impl ShareLink {
@@ -108,20 +134,16 @@ impl ShareLink {
             moment: run.moment(),
             time_us,
             actions: run.actions().to_vec(),
-            provenance: Some(Provenance {
-                engine: env!("CARGO_PKG_VERSION").to_owned(),
-                digest: run.world().digest().to_string(),
-            }),
+            provenance: Some(Provenance::of(run)),
         }
     }
 
     /// Returns the Raftworks version that created the link if the recorded digest differs from that
     /// of `run`, which must be at the linked position.
     pub fn mismatched_version(&self, run: &Run) -> Option<&str> {
-        let digest = run.world().digest().to_string();
         self.provenance
             .as_ref()
-            .filter(|provenance| provenance.digest != digest)
+            .filter(|provenance| !provenance.matches(run))
             .map(|provenance| provenance.engine.as_str())
     }
 
@@ -134,12 +156,7 @@ impl ShareLink {
 
     /// Returns the run before its first event.
     pub fn unplayed_run(&self) -> Result<Run, LinkError> {
-        let text = match &self.source {
-            // The key was taken from a `ScenarioFile`, so the lookup succeeds.
-            ScenarioSource::BuiltIn(key) => scenarios::find(key).map_or("", |file| file.text()),
-            ScenarioSource::Text(text) => text,
-        };
-        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        let scenario = Scenario::parse(self.source.text()).map_err(LinkError::BadScenario)?;
         let run = Run::replay(Arc::new(scenario), self.seed, self.actions.clone());
         Ok(run.with_event_index())
     }
@@ -238,6 +255,16 @@ pub fn encode(link: &ShareLink) -> String {
         pairs.append_pair("digest", &provenance.digest);
     }
     pairs.finish()
+}
+
+/// Returns the fragment of a link to the playhead of `run`, unless [`decode`] would refuse it as
+/// too long.
+pub fn encode_run(run: &Run, source: &ScenarioSource, time_us: u64) -> Option<String> {
+    if run.actions().len() > MAX_ACTIONS || run.moment() > MAX_MOMENT || time_us > MAX_TIME_US {
+        return None;
+    }
+    let fragment = encode(&ShareLink::from_run(run, source.clone(), time_us));
+    (fragment.len() + MAX_NAVIGATION_BYTES <= MAX_BYTES).then_some(fragment)
 }
 
 /// Decodes a URL fragment, with or without the leading `#`.
@@ -368,20 +395,14 @@ mod tests {
         .unwrap();
 
         let replayed = link.run().unwrap();
-        assert_eq!(
-            (replayed.moment(), link.mismatched_version(&replayed)),
-            (run.moment(), None)
-        );
+        assert_eq!(replayed.moment(), run.moment());
+        assert!(link.provenance.unwrap().matches(&replayed));
 
         let provenance = Provenance {
             engine: "0.0.1".to_owned(),
             digest: "0".repeat(DIGEST_LEN),
         };
-        let older = ShareLink {
-            provenance: Some(provenance),
-            ..link
-        };
-        assert_eq!(older.mismatched_version(&replayed), Some("0.0.1"));
+        assert!(!provenance.matches(&replayed));
     }
 
     const PUNCTUATION: [&str; 12] = [

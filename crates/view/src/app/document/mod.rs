@@ -1,0 +1,193 @@
+//! Everything that a user has made in a run, as one value.
+//!
+//! A [`RunDocument`] is what Undo returns to, what a reload restores and what the list of saved runs
+//! holds. It describes the run without simulating it, so a document of any length opens at once.
+//!
+//! `format` has its only writer and its only reader.
+
+mod format;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+pub use format::EncodedDocument;
+use raftworks_scenario::{Run, RunAction, Scenario};
+use raftworks_sim::{Action, Time};
+
+use crate::app::branches::BranchTree;
+use crate::app::history::actions_label;
+use crate::app::share_link::{Provenance, ScenarioSource};
+use crate::describe::is_reverse;
+use crate::editor::draft::Edits;
+use crate::markup::emphasis;
+use crate::timeline::Position;
+
+/// A run with its branches, its undo history and the place where the user left it.
+#[derive(Clone, Debug)]
+pub struct RunDocument {
+    /// The part that stays the same while the run plays.
+    pub work: Work,
+    /// The seed of every branch.
+    pub seed: u64,
+    /// The current branch.
+    pub branch: BranchState,
+    /// The playhead.
+    pub bookmark: Bookmark,
+}
+
+/// The contents of a run apart from its current branch.
+#[derive(Clone, Debug)]
+pub struct Work {
+    /// The scenario of every branch.
+    pub source: ScenarioSource,
+    /// The scenario's title, as plain text.
+    pub title: String,
+    /// Whether the user supplied the scenario's text, which is then worth keeping by itself.
+    pub is_own_text: bool,
+    /// The branches.
+    pub tree: BranchTree<Rc<BranchState>>,
+    /// The actions that the run came with, as from a link.
+    pub inherited: Vec<RunAction>,
+    /// The actions of each command that performed more than one. They are looked up by value, so a
+    /// group stays valid when its actions are undone and redone.
+    pub groups: Vec<Vec<RunAction>>,
+    /// The editor's changes that have not been played.
+    pub draft: Option<Edits>,
+}
+
+/// One history of a run.
+#[derive(Clone, Default, Debug)]
+pub struct BranchState {
+    /// The user's actions, including those after the playhead.
+    pub actions: Vec<RunAction>,
+    /// Redo stack, with the most recently undone action last.
+    pub undone: Vec<RunAction>,
+    /// Number of events that have been played.
+    pub played: u64,
+    /// The simulation, if it is at hand. It only saves a replay, and is not stored.
+    pub run: Option<Rc<Run>>,
+}
+
+/// The place at which a run continues.
+#[derive(Clone, Default, Debug)]
+pub struct Bookmark {
+    /// The playhead.
+    pub position: Position,
+    /// Whether time passes there.
+    pub motion: Motion,
+    /// The moment to which a share link pointed, if the run comes from one.
+    pub linked_moment: Option<u64>,
+    /// The digest at the playhead, which detects a replay that diverges.
+    pub provenance: Option<Provenance>,
+}
+
+/// The state of the Play button.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Motion {
+    /// The run is playing.
+    Playing,
+    /// The user has paused it.
+    Paused,
+    /// It stands still until the user acts.
+    #[default]
+    Idle,
+}
+
+impl RunDocument {
+    /// Returns the document of a run that has only a draft, which edits the scenario `original`.
+    pub fn of_draft(draft: Edits) -> Option<RunDocument> {
+        let scenario = Scenario::parse(&draft.original).ok()?;
+        let mut work = Work::new(ScenarioSource::from_text(draft.original.clone()), &scenario);
+        work.draft = Some(draft);
+        Some(RunDocument {
+            work,
+            seed: scenario.seed,
+            branch: BranchState::default(),
+            bookmark: Bookmark::default(),
+        })
+    }
+
+    /// Returns the current branch's run, at any position. Returns `None` if the scenario is invalid.
+    pub fn run(&self) -> Option<Run> {
+        if let Some(run) = &self.branch.run {
+            return Some(run.fork());
+        }
+        let scenario = Scenario::parse(self.work.source.text()).ok()?;
+        Some(self.branch.to_run(&Arc::new(scenario), self.seed))
+    }
+
+    /// Returns whether the user has made anything here that they could lose.
+    pub fn has_work(&self) -> bool {
+        self.work.draft.is_some() || self.has_work_besides_draft()
+    }
+
+    /// Returns whether the run would be worth keeping without its draft.
+    pub fn has_work_besides_draft(&self) -> bool {
+        self.work.is_own_text
+            || self.work.tree.all().len() > 1
+            || !self.branch.undone.is_empty()
+            || self.branch.actions != self.work.inherited
+    }
+
+    /// Returns the label and the time of the current branch's last command, if it has any.
+    pub fn last_command(&self) -> Option<(String, Time)> {
+        let command = self.work.last_command(&self.branch.actions);
+        let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
+        Some((actions_label(&actions), command.first()?.time))
+    }
+}
+
+impl Work {
+    /// Creates the contents of a run of `scenario` that the user has not changed.
+    pub fn new(source: ScenarioSource, scenario: &Scenario) -> Work {
+        Work {
+            source,
+            title: emphasis::plain(&scenario.title),
+            is_own_text: false,
+            tree: BranchTree::default(),
+            inherited: Vec::new(),
+            groups: Vec::new(),
+            draft: None,
+        }
+    }
+
+    /// Returns the actions at the end of `actions` that one command performed.
+    pub fn last_command<'a>(&self, actions: &'a [RunAction]) -> &'a [RunAction] {
+        let group = self.groups.iter().rfind(|group| actions.ends_with(group));
+        let length = group.map_or_else(|| ungrouped_length(actions.last_chunk()), Vec::len);
+        &actions[actions.len().saturating_sub(length)..]
+    }
+
+    /// Returns the actions at the start of `actions` that one command performed.
+    pub fn first_command<'a>(&self, actions: &'a [RunAction]) -> &'a [RunAction] {
+        let group = self.groups.iter().rfind(|group| actions.starts_with(group));
+        let length = group.map_or_else(|| ungrouped_length(actions.first_chunk()), Vec::len);
+        &actions[..length.min(actions.len())]
+    }
+}
+
+impl BranchState {
+    /// Returns the branch's run, which is before its first event unless it was at hand.
+    pub fn to_run(&self, scenario: &Arc<Scenario>, seed: u64) -> Run {
+        match &self.run {
+            Some(run) => run.fork(),
+            None => {
+                Run::replay(Arc::clone(scenario), seed, self.actions.clone()).with_event_index()
+            }
+        }
+    }
+}
+
+/// Returns the number of actions in a command that has no recorded group, as in a link. `pair` is
+/// the next two actions to undo or redo, in the order of the run.
+///
+/// The playground may insert `TakeOver` directly before the user's action, or `StopRetrying`
+/// directly after it. The two then form one step, and so do the two directions of a link.
+fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
+    let is_one_step = pair.is_some_and(|[first, second]| {
+        let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;
+        (is_implied || is_reverse(&first.action, &second.action))
+            && first.number + 1 == second.number
+    });
+    if is_one_step { 2 } else { 1 }
+}

@@ -1,0 +1,178 @@
+//! The runs that a tab has left, to which Undo and Redo return.
+
+use raftworks_scenario::Run;
+use raftworks_view::app::document::{Bookmark, RunDocument};
+use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::sandbox::{DEFAULT_SERVERS, NewRun, new_cluster_text};
+
+use super::{Origin, Playback};
+use crate::player::saved_runs::{Entry, OpenRun};
+
+/// Maximum number of runs that Undo returns to. An older one is still in the list of saved runs, if
+/// the user has changed it.
+const MAX_EARLIER_RUNS: usize = 16;
+
+/// A tab's runs apart from its current one.
+#[derive(Default)]
+pub(in crate::player) struct ReplacedRuns {
+    /// The runs that Undo returns to, the most recent last.
+    pub(in crate::player) earlier: Vec<ReplacedRun>,
+    /// The runs that Redo returns to, the most recently undone last.
+    pub(in crate::player) later: Vec<ReplacedRun>,
+    /// The runs that neither returns to any more, until they have been saved. It is `None` if this
+    /// playback saves nothing.
+    pub(in crate::player) unsaved: Option<Vec<OpenRun>>,
+}
+
+/// A run as the user left it, and the step that lies between it and the current run.
+pub(in crate::player) struct ReplacedRun {
+    pub(in crate::player) step: HistoryStep,
+    pub(in crate::player) run: OpenRun,
+    pub(in crate::player) is_challenge: bool,
+}
+
+impl ReplacedRuns {
+    /// Forgets the runs that Redo returns to.
+    pub(super) fn clear_later(&mut self) {
+        while let Some(later) = self.later.pop() {
+            self.let_go(later.run);
+        }
+    }
+
+    /// Removes and returns a run whose entry satisfies `is_wanted`.
+    pub(in crate::player) fn take(
+        &mut self,
+        is_wanted: &dyn Fn(&Entry) -> bool,
+    ) -> Option<OpenRun> {
+        for runs in [&mut self.earlier, &mut self.later] {
+            if let Some(index) = runs.iter().position(|other| is_wanted(&other.run.entry)) {
+                return Some(runs.remove(index).run);
+            }
+        }
+        None
+    }
+
+    fn let_go(&mut self, run: OpenRun) {
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.push(run);
+        }
+    }
+}
+
+impl Playback {
+    /// Returns whether this is the cluster that the tab opened with, and the user has not changed it.
+    pub fn is_fresh(&self) -> bool {
+        self.replaced.earlier.is_empty()
+            && self.replaced.later.is_empty()
+            && self.work.source.text() == new_cluster_text(DEFAULT_SERVERS)
+            && self.work.draft.is_none()
+            && self.work.tree.all().len() == 1
+            && self.run.actions().is_empty()
+            && self.undone.is_empty()
+    }
+
+    /// Replaces the run and its branches. If there is a `step`, the user can undo it.
+    pub fn replace(&mut self, new: NewRun, step: Option<HistoryStep>) {
+        self.leave_for(&new.run, step);
+        self.load(new);
+    }
+
+    /// Like [`Playback::replace`], for a run that the user has worked on before. It is restored
+    /// once it is shown. Returns `false`, and changes nothing, if its scenario is invalid.
+    pub(in crate::player) fn replace_with_document(
+        &mut self,
+        document: RunDocument,
+        entry: Entry,
+        step: Option<HistoryStep>,
+    ) -> bool {
+        let Some(run) = document.run() else {
+            return false;
+        };
+        self.leave_for(&run, step);
+        self.load_document(document, run, entry);
+        true
+    }
+
+    /// Returns to the run that this one replaced, if any.
+    pub(super) fn undo_replacement(&mut self) {
+        if let Some(earlier) = self.replaced.earlier.pop() {
+            let current = self.swap_run(earlier);
+            self.replaced.later.extend(current);
+        }
+    }
+
+    /// Returns to the run whose opening was undone, if any.
+    pub(super) fn redo_replacement(&mut self) {
+        if let Some(later) = self.replaced.later.pop() {
+            let current = self.swap_run(later);
+            self.replaced.earlier.extend(current);
+        }
+    }
+
+    /// Puts the current run away, before `next` takes its place.
+    fn leave_for(&mut self, next: &Run, step: Option<HistoryStep>) {
+        self.replaced.clear_later();
+        if self.origin == Origin::Unused {
+            return;
+        }
+
+        // Undo leads from a challenge back to the user's own cluster, never into another challenge.
+        let switches_challenge = self.run.scenario().is_challenge()
+            && next.scenario().is_challenge()
+            && step != Some(HistoryStep::Restart);
+        while switches_challenge
+            && let Some(index) = self
+                .replaced
+                .earlier
+                .iter()
+                .position(|run| run.is_challenge)
+        {
+            let challenge = self.replaced.earlier.remove(index);
+            self.replaced.let_go(challenge.run);
+        }
+
+        let Some(step) = step.filter(|_| !switches_challenge) else {
+            let left = OpenRun::new(self.document(), self.entry.clone());
+            return self.replaced.let_go(left);
+        };
+        if self.replaced.earlier.len() >= MAX_EARLIER_RUNS {
+            let oldest = self.replaced.earlier.remove(0);
+            self.replaced.let_go(oldest.run);
+        }
+        let current = self.to_replaced_run(step);
+        self.replaced.earlier.push(current);
+    }
+
+    fn to_replaced_run(&self, step: HistoryStep) -> ReplacedRun {
+        ReplacedRun {
+            step,
+            run: OpenRun::new(self.document_with_run(), self.entry.clone()),
+            is_challenge: self.run.scenario().is_challenge(),
+        }
+    }
+
+    /// Makes `other` the current run, and returns the run that it replaces. Playback goes on, or
+    /// stays paused.
+    fn swap_run(&mut self, other: ReplacedRun) -> Option<ReplacedRun> {
+        let OpenRun {
+            document, entry, ..
+        } = other.run;
+        let run = document.run()?;
+        let current = self.to_replaced_run(other.step);
+
+        let bookmark = Bookmark {
+            motion: self.motion(),
+            ..document.bookmark
+        };
+        self.load_document(
+            RunDocument {
+                bookmark,
+                ..document
+            },
+            run,
+            entry,
+        );
+        self.restore_if_short();
+        Some(current)
+    }
+}

@@ -1,0 +1,94 @@
+//! Connects the saved runs to the browser's storages, and to the events that call for a save.
+
+use std::rc::Rc;
+
+use super::session::SESSION_KEY;
+use crate::platform::{self, BrowserStorage};
+use crate::player::Player;
+
+/// Time between a change and its save, in milliseconds.
+const SAVE_DELAY_MS: u32 = 400;
+
+impl Player {
+    /// Loads this browser tab's runs, and keeps them from now on.
+    pub fn keep_runs_in_browser(&self) {
+        let (local, session) = (BrowserStorage::Local, BrowserStorage::Session);
+        self.keep_runs(Rc::new(local), Rc::new(session), platform::date_ms);
+
+        // The listeners last as long as the page.
+        let player = self.clone();
+        platform::on_storage_full(Rc::new(move |write| player.make_room(write)));
+        let events: [(&str, fn(&Player)); 4] = [
+            ("visibilitychange", Player::on_visibility_change),
+            ("pagehide", Player::on_page_hide),
+            ("pageshow", Player::on_page_show),
+            ("storage", Player::on_other_tab_change),
+        ];
+        for (name, handle) in events {
+            let player = self.clone();
+            platform::capture_events(name, move |_| {
+                if !platform::has_crashed() {
+                    handle(&player);
+                }
+            });
+        }
+    }
+
+    /// Has the player saved soon, if it keeps its runs.
+    pub(in crate::player) fn schedule_save(&self) {
+        // The keeper is borrowed while it saves.
+        let keeps_runs = self
+            .0
+            .keeper
+            .try_borrow()
+            .is_ok_and(|keeper| keeper.is_some());
+        if keeps_runs && !self.0.save_timer.is_pending() && platform::window().is_some() {
+            let save = self.weak_callback(|player, ()| {
+                // The state that crashed the page must not replace the last good one.
+                if !platform::has_crashed() {
+                    player.save();
+                }
+            });
+            self.0.save_timer.schedule(SAVE_DELAY_MS, move || save(()));
+        }
+    }
+
+    /// A browser that is killed sends no `pagehide`, but a phone hides the page first.
+    fn on_visibility_change(&self) {
+        self.with_keeper(|keeper| keeper.saver.is_visible = !platform::is_hidden());
+        if !self.is_outdated() {
+            self.refresh_saved_runs();
+        }
+    }
+
+    pub(super) fn on_page_hide(&self) {
+        self.with_keeper(|keeper| keeper.saver.is_visible = false);
+        if !self.is_outdated() {
+            self.save();
+        }
+        self.with_keeper(|keeper| keeper.mark_open(None));
+        self.0.has_left.set(true);
+    }
+
+    /// Back can revive a page that is older than what the user has done in this browser tab since.
+    fn on_page_show(&self) {
+        if self.is_outdated() {
+            self.0.keeper.take();
+            return platform::reload();
+        }
+        self.0.has_left.set(false);
+        self.on_other_tab_change();
+    }
+
+    /// Returns whether the page was left, and another one has written the session since.
+    fn is_outdated(&self) -> bool {
+        let has_changed =
+            self.with_keeper(|keeper| keeper.session.get(SESSION_KEY) != keeper.session_text);
+        self.0.has_left.get() && has_changed == Some(true)
+    }
+
+    pub(super) fn on_other_tab_change(&self) {
+        self.with_keeper(|keeper| keeper.saver.list.take());
+        self.schedule_save();
+    }
+}

@@ -1,0 +1,80 @@
+//! The editor's draft, which belongs to the run whose text it changes.
+
+use raftworks_view::app::document::RunDocument;
+use raftworks_view::editor::draft::Edits;
+
+use super::saver::Saver;
+use super::{Entry, Keeper, OpenRun, SavedRun};
+use crate::player::Player;
+
+/// The keys under which release 0.1.0 keeps its one draft: the original text, and the edited one.
+const RELEASED_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
+
+impl Player {
+    /// Returns the draft of the current run.
+    ///
+    /// A run that the user has not changed continues a saved run of the same scenario that has
+    /// nothing but a draft. So a draft is still there when its chapter is opened again.
+    pub fn draft(&self) -> Option<Edits> {
+        self.save();
+        let document = self.read(|playback| playback.document());
+        if document.has_work() {
+            return document.work.draft;
+        }
+
+        let (entry, draft) = self.saved_runs().iter().find_map(|saved| {
+            let draft = self.abandoned_draft(saved, &document)?;
+            Some((Entry::saved(saved.key, saved.revision), draft))
+        })?;
+        self.update(|playback| {
+            let id = playback.entry.id;
+            playback.entry = entry;
+            playback.entry.id = id;
+            playback.work.draft = Some(draft.clone());
+        });
+        Some(draft)
+    }
+
+    /// Sets or removes the draft of the current run.
+    pub fn set_draft(&self, draft: Option<Edits>) {
+        self.0.tabs.borrow_mut().current_mut().work.draft = draft;
+        self.schedule_save();
+    }
+
+    /// Returns the draft of `saved`, if that is all it has, if it edits the scenario of `current`,
+    /// and if no run that is open has it.
+    fn abandoned_draft(&self, saved: &SavedRun, current: &RunDocument) -> Option<Edits> {
+        // Most runs have no draft, and need not be parsed.
+        if !saved.text.contains("&draft=") || self.0.tabs.borrow().holds(saved.key) {
+            return None;
+        }
+        let is_open = self.with_keeper(|Keeper { saver, .. }| saver.store.is_open(saved.key))?;
+        let document = saved.document()?;
+        let is_same_run = document.work.source.text() == current.work.source.text()
+            && (document.branch.actions.is_empty()
+                || document.branch.actions == current.branch.actions);
+        if is_open || !is_same_run || document.has_work_besides_draft() {
+            return None;
+        }
+        document.work.draft
+    }
+}
+
+/// Turns the draft of release 0.1.0 into a saved run.
+pub(super) fn import_released_draft(saver: &mut Saver) {
+    let [original, edited] = RELEASED_KEYS.map(|key| saver.store.storage.get(key));
+    let Some((original, edited)) = original.zip(edited) else {
+        return;
+    };
+    let Some(document) = RunDocument::of_draft(Edits { original, edited }) else {
+        return;
+    };
+
+    let mut run = OpenRun::new(document, Entry::new());
+    saver.add(&mut run);
+    if run.entry.revision.is_some() {
+        for key in RELEASED_KEYS {
+            saver.store.storage.remove(key);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Returns to a run that the user has worked on: from the list, or through the browser's history.
+//!
+//! A URL cannot tell the user's own run from someone else's link to a like one. So each entry of
+//! the browser's history also has a *state*, `ID KEY`, that names the run which it belongs to.
+
+use raftworks_view::app::document::Motion;
+use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::share_link;
+use raftworks_view::app::state::Tab;
+
+use super::{Entry, Keeper, Loss, OpenRun};
+use crate::platform;
+use crate::player::Player;
+
+impl Player {
+    /// Opens a saved run in Explore, where the user left it.
+    pub fn open_saved_run(&self, key: u64) {
+        self.save();
+        self.show_tab(Tab::Explore);
+        if self.saved_run_key() == key {
+            return self.resume_replay();
+        }
+
+        // This tab's own copy saves the replay, unless another tab has changed the run since.
+        let saved = self
+            .with_keeper(|keeper| keeper.saver.store.get(key))
+            .flatten();
+        let revision = saved.and_then(|saved| saved.revision);
+        let is_saved = |entry: &Entry| entry.key == key && entry.revision == revision;
+        let own = self.update(|playback| playback.replaced.take(&is_saved));
+        if let Some(run) = own.or_else(|| self.read_saved_run(key)) {
+            self.open_own_run(run);
+        }
+        self.resume_replay();
+    }
+
+    /// Returns the state for the browser's history entry, which is empty unless Explore shows its
+    /// own run.
+    pub fn history_state(&self) -> String {
+        if self.tab() != Tab::Explore || self.shows_recording() || self.live().is_some() {
+            return String::new();
+        }
+        self.read(|playback| format!("{} {}", playback.entry.id, playback.entry.key))
+    }
+
+    /// Follows the browser to a history entry with this `state` and `fragment`. Returns `false` if
+    /// the entry names none of the user's runs, so that the fragment is just a link.
+    pub fn revisit(&self, state: &str, fragment: &str) -> bool {
+        let previous_address = self.with_keeper(|keeper| keeper.previous_address.take());
+        let Some((id, key)) = parse_state(state) else {
+            return false;
+        };
+
+        // The URL lags behind the run, so after a reload the session knows better.
+        let is_reload = previous_address.flatten() == Some([state, fragment].join(" "));
+        let has_session = self.in_tab(Tab::Explore, |explore| explore.is_restoring());
+        if is_reload && has_session {
+            self.show_tab(Tab::Explore);
+            return true;
+        }
+
+        if !self.return_to_run(id, key) {
+            return false;
+        }
+        // A run that is too long for a link has none in its URL.
+        if let Ok(link) = share_link::decode(fragment)
+            && self.read(|playback| playback.has_cluster_of(&link))
+        {
+            self.update(|playback| playback.revisit(&link));
+        }
+        true
+    }
+
+    /// Makes the run that a link has just opened the one that the history's `state` names, so that
+    /// its other entries lead to it too.
+    pub fn adopt_history_state(&self, state: &str) {
+        if let Some((id, _)) = parse_state(state) {
+            self.update(|playback| playback.entry.id = id);
+        }
+    }
+
+    /// Makes the run with this `id` current, or else the saved run with this `key`.
+    fn return_to_run(&self, id: u64, key: u64) -> bool {
+        self.save();
+        self.show_tab(Tab::Explore);
+
+        let is_named = |entry: &Entry| entry.id == id || entry.key == key;
+        if self.read(|playback| is_named(&playback.entry)) {
+            return true;
+        }
+
+        let own = self.update(|playback| {
+            let by_id = playback.replaced.take(&|entry| entry.id == id);
+            by_id.or_else(|| playback.replaced.take(&is_named))
+        });
+        let Some(mut run) = own.or_else(|| self.read_saved_run(key)) else {
+            return false;
+        };
+        run.entry.id = id;
+        self.open_own_run(run)
+    }
+
+    /// Reads a saved run, or tells the user that it is damaged.
+    fn read_saved_run(&self, key: u64) -> Option<OpenRun> {
+        let run = self.with_keeper(|Keeper { saver, .. }| {
+            let saved = saver.store.get(key)?;
+            let Some(document) = saved.document().filter(|document| document.run().is_some())
+            else {
+                saver.alert(Loss::Damaged, saved);
+                return None;
+            };
+            Some(OpenRun::new(document, Entry::saved(key, saved.revision)))
+        });
+        run.flatten()
+    }
+
+    /// Replaces Explore's run with `run`, which stands still until the user goes on.
+    fn open_own_run(&self, mut run: OpenRun) -> bool {
+        run.document.bookmark.motion = Motion::Idle;
+        let step = Some(HistoryStep::Open);
+        self.update(|playback| playback.replace_with_document(run.document, run.entry, step))
+    }
+}
+
+/// Returns the state and the fragment of the browser's current history entry.
+pub(super) fn address() -> String {
+    [platform::history_state(), platform::fragment()].join(" ")
+}
+
+fn parse_state(state: &str) -> Option<(u64, u64)> {
+    let (id, key) = state.split_once(' ')?;
+    Some((id.parse().ok()?, key.parse().ok()?))
+}

@@ -1,0 +1,358 @@
+//! A reload changes nothing, and Back loses nothing.
+
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+use raftworks_view::app::document::RunDocument;
+use raftworks_view::app::state::Tab;
+
+use super::BrowserTab;
+use crate::player::{Playback, Player};
+
+const COMMANDS: [&str; 7] = [
+    "crash leader",
+    "crash 2",
+    "restart down",
+    "write x=\"a & b=%\"",
+    "partition 1 2 | rest",
+    "cut 1 -> 2; cut 2 -> 1",
+    "set all -> all loss 0%; resume 3; heal; restart 2",
+];
+
+#[derive(Clone, Debug)]
+enum Operation {
+    Act(&'static str),
+    Play(u64),
+    Rewind(u64),
+    StepBack,
+    Toggle,
+    Undo,
+    Redo,
+    SwitchBranch(u32),
+    DeleteBranch(u32),
+    KeepBranch,
+    NewCluster,
+    OpenScenario(&'static str),
+    OpenText,
+    OpenLink,
+    OpenSaved(usize),
+    DeleteSaved(usize),
+    Restart,
+    Edit(u8),
+    Back(usize),
+}
+
+fn operation() -> impl Strategy<Value = Operation> {
+    let scenario = prop::sample::select(&["slow-clock", "challenge-two-leaders"][..]);
+    prop_oneof![
+        8 => prop::sample::select(&COMMANDS[..]).prop_map(Operation::Act),
+        5 => (1..400_u64).prop_map(Operation::Play),
+        4 => (1..400_u64).prop_map(Operation::Rewind),
+        1 => Just(Operation::StepBack),
+        1 => Just(Operation::Toggle),
+        5 => Just(Operation::Undo),
+        4 => Just(Operation::Redo),
+        3 => (0..3_u32).prop_map(Operation::SwitchBranch),
+        1 => (0..3_u32).prop_map(Operation::DeleteBranch),
+        1 => Just(Operation::KeepBranch),
+        1 => Just(Operation::NewCluster),
+        1 => scenario.prop_map(Operation::OpenScenario),
+        1 => Just(Operation::OpenText),
+        1 => Just(Operation::OpenLink),
+        1 => (0..3_usize).prop_map(Operation::OpenSaved),
+        1 => (0..3_usize).prop_map(Operation::DeleteSaved),
+        1 => Just(Operation::Restart),
+        2 => any::<u8>().prop_map(Operation::Edit),
+        2 => (1..6_usize).prop_map(Operation::Back),
+    ]
+}
+
+fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]) {
+    let player = &tab.player;
+    let saved_key = |index: usize| player.saved_runs().get(index).map(|run| run.key);
+    match *operation {
+        Operation::Act(command) => {
+            tab.act(command);
+            player.update(|playback| playback.resume_after_action(false));
+        }
+        Operation::Play(ms) => tab.skip_ms(ms),
+        Operation::Rewind(ms) => {
+            player.seek_time(player.playhead().time_us.saturating_sub(1_000 * ms));
+        }
+        Operation::StepBack => player.update(|playback| playback.step_by(-1)),
+        // In a challenge, the button plays toward a stop, which is no part of the run.
+        Operation::Toggle if player.is_challenge() => {}
+        Operation::Toggle if player.is_playing() => player.pause(),
+        Operation::Toggle => player.play(),
+        Operation::Undo => player.update(Playback::undo),
+        Operation::Redo => player.update(Playback::redo),
+        Operation::SwitchBranch(id) => player.update(|playback| playback.switch_branch(id)),
+        Operation::DeleteBranch(id) => player.update(|playback| playback.work.tree.delete(id)),
+        Operation::KeepBranch => player.update(|playback| playback.work.tree.take_back()),
+        Operation::NewCluster => player.open_new_cluster(3),
+        Operation::OpenScenario(key) => player.open_scenario(key),
+        Operation::OpenText => tab.write_scenario("Mine, 100% & “é”"),
+        Operation::OpenLink => {
+            let link = "v=2&text=servers+4&at=20&do=10+at+1ms+crash+4&do=60+at+900ms+restart+4";
+            player.open_link(link).unwrap();
+        }
+        Operation::OpenSaved(index) => {
+            if let Some(key) = saved_key(index) {
+                player.open_saved_run(key);
+            }
+        }
+        Operation::DeleteSaved(index) => {
+            if let Some(key) = saved_key(index) {
+                player.delete_saved_run(key);
+            }
+        }
+        Operation::Restart => player.restart(Some(7)),
+        Operation::Edit(number) => tab.edit(&format!("servers {number} # \u{e9}\n\tnot valid&")),
+        Operation::Back(entries) => tab.go_to(&history[history.len().saturating_sub(entries)]),
+    }
+    player.resume_replay();
+    player.save();
+}
+
+/// Returns the screen after each operation, and then along the whole way back through Undo.
+fn screens(operations: &[Operation], reloads: &[usize]) -> Vec<String> {
+    let mut tab = BrowserTab::new();
+    let mut history = vec![tab.history_entry()];
+    let mut screens = Vec::new();
+
+    let way_back = std::iter::repeat_n(&Operation::Undo, 8);
+    for (index, operation) in operations.iter().chain(way_back).enumerate() {
+        perform(&tab, operation, &history);
+        history.push(tab.history_entry());
+        if reloads.contains(&index) {
+            tab = tab.reload();
+        }
+        screens.push(tab.screen());
+    }
+    screens
+}
+
+proptest! {
+    #![proptest_config(Config {
+        cases: 150,
+        rng_seed: RngSeed::Fixed(126),
+        failure_persistence: None,
+        ..Config::default()
+    })]
+
+    #[test]
+    fn a_reload_changes_nothing(
+        operations in prop::collection::vec(operation(), 30),
+        reloads in prop::collection::vec(0..30_usize, 1..4),
+    ) {
+        let expected = screens(&operations, &[]);
+        for (index, screen) in screens(&operations, &reloads).iter().enumerate() {
+            prop_assert_eq!(screen, &expected[index], "after operation {}", index);
+        }
+    }
+}
+
+/// Returns a tab with a write, a crash and a second write, which is rewound to after the first.
+fn rewound() -> BrowserTab {
+    let tab = BrowserTab::new();
+    tab.act("write x=4");
+    for command in ["crash leader", "write x=5"] {
+        tab.skip_ms(500);
+        tab.act(command);
+    }
+    tab.skip_ms(500);
+    tab.player.seek_time(700_000);
+    tab
+}
+
+#[test]
+fn acting_in_the_past_keeps_the_future_after_a_reload_and_in_a_link() {
+    let reloaded = rewound().reload();
+    let linked = BrowserTab::new();
+    linked
+        .player
+        .open_link(&rewound().history_entry().1)
+        .unwrap();
+
+    for tab in [reloaded, linked] {
+        assert_eq!(tab.player.playhead().time_us, 700_000);
+        let last_number = tab.player.with(|run, _| run.actions()[2].number);
+        assert!(tab.player.with(|run, _| run.frontier() > last_number));
+
+        tab.act("crash 3");
+        assert_eq!(tab.branch_names(), ["original", "Crash: S3"]);
+        tab.update(|playback| playback.switch_branch(0));
+        assert_eq!(tab.actions(), ["write x=4", "crash leader", "write x=5"]);
+    }
+}
+
+#[test]
+fn a_replaced_run_keeps_its_branches_and_redo_leads_on() {
+    let tab = rewound();
+    tab.act("crash 3");
+    tab.player.open_new_cluster(3);
+
+    let tab = tab.reload();
+    tab.update(Playback::undo);
+    assert_eq!(tab.branch_names().len(), 2);
+
+    let tab = tab.reload();
+    tab.update(Playback::redo);
+    assert_eq!(tab.player.with(|run, _| run.world().hosts().len()), 3);
+}
+
+#[test]
+fn another_branch_keeps_its_redo_stack_and_a_command_stays_one_step() {
+    let tab = rewound();
+    tab.act(COMMANDS[6]);
+    tab.update(Playback::undo);
+    tab.update(|playback| playback.switch_branch(0));
+
+    let tab = tab.reload();
+    tab.update(|playback| playback.switch_branch(1));
+    assert_eq!(
+        tab.player.read(Playback::redo_step).unwrap().label(),
+        "Repair"
+    );
+    tab.update(Playback::redo);
+    assert_eq!(tab.actions().len(), 5);
+
+    let tab = tab.reload();
+    tab.update(Playback::undo);
+    assert_eq!(tab.actions(), ["write x=4"]);
+}
+
+#[test]
+fn each_run_has_its_own_draft() {
+    let tab = BrowserTab::new();
+    tab.edit("my scenario");
+    tab.player.open_new_cluster(5);
+    assert_eq!(tab.draft(), None);
+    tab.edit("x");
+
+    let tab = tab.reload();
+    tab.update(Playback::undo);
+    assert_eq!(tab.draft().unwrap(), "my scenario");
+}
+
+#[test]
+fn a_draft_in_a_chapter_returns_with_the_chapter_until_it_is_played() {
+    let open_chapter = |tab: &BrowserTab| {
+        tab.player.switch_tab(Tab::Learn);
+        tab.player.open_scenario("leader-election");
+    };
+    let tab = BrowserTab::new();
+    open_chapter(&tab);
+    tab.edit("my chapter");
+
+    let tab = tab.restart();
+    assert_eq!(tab.draft(), None);
+    open_chapter(&tab);
+    assert_eq!(tab.draft().unwrap(), "my chapter");
+
+    tab.player.set_draft(None);
+    assert!(tab.restart().titles().is_empty());
+}
+
+#[test]
+fn a_run_beyond_the_limits_of_a_link_survives_a_restart() {
+    let tab = BrowserTab::new();
+    for number in 0..1_001 {
+        let write = format!("write x={number}");
+        tab.player
+            .act(raftworks_scenario::parse_action(&write).unwrap());
+    }
+    assert!(tab.player.read(Playback::fragment).is_none());
+    let before = tab.player.with(|run, _| run.world().digest());
+
+    let tab = tab.restart();
+    tab.open_saved(0);
+    assert_eq!(tab.player.with(|run, _| run.world().digest()), before);
+    assert_eq!(tab.actions().len(), 1_001);
+}
+
+#[test]
+fn a_run_is_not_simulated_until_it_is_shown() {
+    let tab = rewound();
+    let before = tab.player.read(Playback::document).encode();
+    tab.player.on_page_hide();
+
+    let player = Player::new();
+    player.keep_runs(tab.local.clone(), tab.session.clone(), || 0);
+    assert_eq!(player.with(|run, _| run.frontier()), 0);
+    assert_eq!(player.read(Playback::document).encode(), before);
+}
+
+#[test]
+fn canceling_a_replay_keeps_the_later_actions() {
+    let tab = rewound();
+    tab.player.on_page_hide();
+    let player = Player::new();
+    player.keep_runs(tab.local.clone(), tab.session.clone(), || 0);
+    let tab = BrowserTab { player, ..tab };
+
+    tab.act("crash 3");
+    tab.update(|playback| playback.switch_branch(0));
+    assert_eq!(tab.actions(), ["write x=4", "crash leader", "write x=5"]);
+}
+
+#[test]
+fn back_stays_in_its_run_and_keeps_what_came_later() {
+    let tab = BrowserTab::new();
+    let start = tab.history_entry();
+    tab.act("crash 1");
+    let crashed = tab.history_entry();
+    tab.skip_ms(100);
+    tab.act("crash 2");
+    let latest = tab.history_entry();
+    tab.player.open_new_cluster(5);
+
+    tab.go_to(&crashed);
+    assert_eq!(tab.actions(), ["crash 1", "crash 2"]);
+    assert!(tab.player.with(|run, _| run.world().hosts()[1].is_up()));
+    tab.go_to(&start);
+    assert!(tab.player.with(|run, _| run.world().hosts()[0].is_up()));
+
+    // Undone actions, and those that a later action has replaced.
+    tab.go_to(&latest);
+    tab.update(Playback::undo);
+    tab.go_to(&latest);
+    assert_eq!(tab.history_entry(), latest);
+    assert_eq!(tab.branch_names(), ["original"]);
+    tab.update(Playback::undo);
+    tab.act("crash 3");
+    tab.go_to(&latest);
+    assert_eq!(tab.history_entry(), latest);
+    assert_eq!(tab.branch_names(), ["original", "Crash: S2"]);
+
+    // A browser that restores its tabs after a crash may have only their history.
+    let tab = tab.restart();
+    tab.go_to(&latest);
+    assert_eq!((tab.branch_names().len(), tab.titles().len()), (2, 1));
+}
+
+#[test]
+fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
+    let tab = rewound();
+    tab.act(COMMANDS[6]);
+    tab.edit("draft");
+    let text = tab.player.read(Playback::document).encode().text;
+
+    assert_eq!(RunDocument::decode(&text).unwrap().encode().text, text);
+    for length in 0..text.len() {
+        assert!(RunDocument::decode(&text[..length]).is_none(), "{length}");
+    }
+    for (valid, damaged) in [
+        ("run=1", "run=2"),
+        ("parent=0", "parent=1"),
+        ("branch=1", "branch=0"),
+        ("current=1", "current=2"),
+        ("actions=1", "actions=9"),
+        ("heal", "hael"),
+    ] {
+        assert!(text.contains(valid), "{valid}");
+        assert!(
+            RunDocument::decode(&text.replace(valid, damaged)).is_none(),
+            "{damaged}"
+        );
+    }
+}
