@@ -143,7 +143,7 @@ mod slow {
         page.click_on(RESUME).await;
         for chapter in 1..=chapter_count() {
             next_to_end(&page).await;
-            assert_eq!(finished_chapters(&page), Vec::from_iter(1..=chapter));
+            assert_eq!(finished_chapters(&page), (1..=chapter).collect::<Vec<_>>());
             next_until(&page, || step(&page) == 1 || page.shows(COMPLETE)).await;
         }
         assert!(page.shows(COMPLETE));
