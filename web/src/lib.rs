@@ -63,6 +63,7 @@ pub fn start() {
                 Err(reason) => return platform::show_error(&root, &reason),
             }
         } else {
+            tabs::lazy::load_earlier_runs(&player).await;
             open_playground(&player)
         };
         if player.shows_introduction() {
@@ -90,7 +91,6 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
 /// Opens the run in the URL, or else the first screen, and returns the initial UI state.
 fn open_playground(player: &Player) -> AppState {
     let fragment = platform::fragment();
-    player.keep_runs_in_browser();
 
     if fragment.is_empty() {
         tabs::enter(player, Tab::Learn);

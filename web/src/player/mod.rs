@@ -55,6 +55,7 @@ struct Inner {
     search: RefCell<event_search::SearchState>,
     downloads: Cell<Downloads>,
     keeper: RefCell<Option<saved_runs::Keeper>>,
+    hooks: Cell<Option<saved_runs::Hooks>>,
     save_timer: platform::TaskTimer,
     /// Whether the browser has left the page, to which Back may return.
     has_left: Cell<bool>,

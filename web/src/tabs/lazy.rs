@@ -74,6 +74,8 @@ pub(crate) struct Panels {
     pub(crate) sequence_view: fn(&UiContext) -> Html,
     /// Copies the current run into Explore.
     pub(crate) open_in_explore: fn(&Player),
+    /// Explore needs no further download to keep its runs.
+    pub(crate) saving: Saving,
     /// Renders the list of saved runs.
     pub(crate) saved_runs: fn(&UiContext) -> Html,
     /// Renders the notice about a run or a branch that is about to be lost, if there is one.
@@ -88,10 +90,35 @@ split_point!(
         inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
         sequence_view: panels::sequence_view,
         open_in_explore: Player::open_in_explore,
+        saving: Saving {
+            keep_runs: Player::keep_runs_in_browser
+        },
         saved_runs: |ui| html! { <panels::SavedRunList player={ui.player.clone()} /> },
         alerts: |ui| html! { <panels::Alerts player={ui.player.clone()} save_file={run_file_saver(ui)} /> },
     }
 );
+
+/// The code that saves and restores the user's runs.
+#[derive(Clone, Copy)]
+pub(crate) struct Saving {
+    /// Loads this browser tab's runs, and keeps them from now on.
+    pub(crate) keep_runs: fn(&Player),
+}
+
+split_point!(
+    saving,
+    Saving {
+        keep_runs: Player::keep_runs_in_browser
+    }
+);
+
+/// Loads the runs of this browser tab's earlier pages, if it has had any.
+pub(crate) async fn load_earlier_runs(player: &Player) {
+    if Player::has_earlier_page() {
+        let saving = player.download(Saving::fetch, || {}).await;
+        (saving.keep_runs)(player);
+    }
+}
 
 /// A recording that is being opened. The error is a message for the user.
 type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;

@@ -1,11 +1,13 @@
 //! The layout of the full playground: the header, the current tab and any open dialog.
 
 mod run_layout;
+mod saved_runs;
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Tab, UiChange};
 use raftworks_view::t;
 use run_layout::{LayoutKind, RunLayout};
+use saved_runs::{use_saving, use_shows_saved_runs};
 use yew::prelude::*;
 
 use super::shortcuts::use_shortcuts;
@@ -50,8 +52,9 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
     // The sequence diagram is downloaded with the panels.
     let shows_sequence = state.main_view == MainView::Sequence;
-    let shows_saved_runs = use_saved_runs(ui);
+    let shows_saved_runs = use_shows_saved_runs(ui);
     let panels = use_lazy::<Panels>(ui, shows_panels || shows_sequence || shows_saved_runs);
+    use_saving(ui, panels);
     let ui = &UiContext {
         saved_runs: panels.map_or_else(Html::default, |panels| (panels.saved_runs)(ui)),
         ..ui.clone()
@@ -127,29 +130,6 @@ fn close_presentation(ui: &UiContext) -> Html {
             </button>
         </footer>
     }
-}
-
-/// Returns whether there is an alert, or the user has opened a menu that lists saved runs.
-#[hook]
-fn use_saved_runs(ui: &UiContext) -> bool {
-    let has_alert = use_player(&ui.player, |player, _, _| {
-        player.alert().is_some()
-            || player.read(|playback| playback.work.tree.last_removed().is_some())
-    });
-
-    let was_opened = use_state_eq(|| false);
-    let set_opened = was_opened.setter();
-    use_effect_with(ui.player.clone(), |player| {
-        let player = player.clone();
-        platform::capture_events("toggle", move |_| {
-            let is_open = platform::query_selector(".explore [data-menu=title][open]").is_some();
-            if is_open {
-                player.refresh_saved_runs();
-                set_opened.set(!player.saved_runs().is_empty());
-            }
-        });
-    });
-    *has_alert || *was_opened
 }
 
 /// Returns the module that explains failed runs, which is downloaded once there may be one. Build

@@ -4,16 +4,18 @@ use std::rc::Rc;
 
 use super::session::SESSION_KEY;
 use crate::platform::{self, BrowserStorage};
-use crate::player::Player;
-
-/// Time between a change and its save, in milliseconds.
-const SAVE_DELAY_MS: u32 = 400;
+use crate::player::{Change, Player};
 
 impl Player {
-    /// Loads this browser tab's runs, and keeps them from now on.
+    /// Loads this browser tab's runs, and keeps them from now on. Later calls do nothing.
     pub fn keep_runs_in_browser(&self) {
+        if self.0.hooks.get().is_some() {
+            return;
+        }
+
         let (local, session) = (BrowserStorage::Local, BrowserStorage::Session);
         self.keep_runs(Rc::new(local), Rc::new(session), platform::date_ms);
+        self.mark_changed(Change::Command);
 
         // The listeners last as long as the page.
         let player = self.clone();
@@ -31,25 +33,6 @@ impl Player {
                     handle(&player);
                 }
             });
-        }
-    }
-
-    /// Has the player saved soon, if it keeps its runs.
-    pub(in crate::player) fn schedule_save(&self) {
-        // The keeper is borrowed while it saves.
-        let keeps_runs = self
-            .0
-            .keeper
-            .try_borrow()
-            .is_ok_and(|keeper| keeper.is_some());
-        if keeps_runs && !self.0.save_timer.is_pending() && platform::window().is_some() {
-            let save = self.weak_callback(|player, ()| {
-                // The state that crashed the page must not replace the last good one.
-                if !platform::has_crashed() {
-                    player.save();
-                }
-            });
-            self.0.save_timer.schedule(SAVE_DELAY_MS, move || save(()));
         }
     }
 

@@ -16,6 +16,7 @@ impl Player {
     /// A run that the user has not changed continues a saved run of the same scenario that has
     /// nothing but a draft. So a draft is still there when its chapter is opened again.
     pub fn draft(&self) -> Option<Edits> {
+        self.keep_runs_in_browser();
         self.save();
         let document = self.read(|playback| playback.document());
         if document.has_work() {

@@ -5,15 +5,19 @@
 //! hidden, [`Player::save`] writes the [document](raftworks_view::app::document) of every run that
 //! differs from its stored copy. An embed never calls [`Player::keep_runs`], and so stores nothing.
 //!
+//! This code is downloaded on first use. The main module calls it only through [`Hooks`].
+//!
 //! - `store`: the saved runs in local storage, and their limits.
 //! - `saver`: the rules by which one of several browser tabs writes them.
 //! - `session`: the runs of this browser tab.
 //! - `reopen`: the ways back to a run, from the list or the browser's history.
 //! - `draft`: the editor's draft.
+//! - `hooks`: the part that is in the main module.
 //! - `browser`: the page events that cause a save.
 
 mod browser;
 mod draft;
+mod hooks;
 mod reopen;
 mod saver;
 mod session;
@@ -23,6 +27,7 @@ mod tests;
 
 use std::rc::Rc;
 
+pub(super) use hooks::Hooks;
 use raftworks_view::app::document::Motion;
 use raftworks_view::app::state::{HEADER_TABS, Tab};
 pub use saver::{Alert, Loss};
@@ -68,21 +73,27 @@ impl Player {
         };
         draft::import_released_draft(&mut saver);
 
-        // Only Explore goes on playing: "Break it" would run past the point that it was heading for.
-        let may_play = !platform::prefers_reduced_motion();
-        self.in_tab(Tab::BreakIt, |playback| {
-            resume(playback, loaded.break_it, false)
-        });
-        self.in_tab(Tab::Explore, |playback| {
-            resume(playback, loaded.explore, may_play);
-            playback.speed = loaded.speed;
-            playback.replaced.earlier = loaded.earlier;
-            playback.replaced.later = loaded.later;
-        });
         for tab in HEADER_TABS {
             self.in_tab(tab, |playback| playback.replaced.unsaved = Some(Vec::new()));
         }
 
+        // Only Explore goes on playing: "Break it" would run past the point that it was heading for.
+        if let Some(run) = loaded.break_it {
+            self.in_tab(Tab::BreakIt, |playback| resume(playback, run, false));
+        }
+        if let Some(run) = loaded.explore {
+            self.in_tab(Tab::Explore, |playback| {
+                resume(playback, run, !platform::prefers_reduced_motion());
+                playback.speed = loaded.speed;
+                playback.replaced.earlier = loaded.earlier;
+                playback.replaced.later = loaded.later;
+            });
+        }
+
+        self.0.hooks.set(Some(Hooks {
+            save: Player::save,
+            revisit: Player::revisit_run,
+        }));
         self.0.keeper.replace(Some(Keeper {
             saver,
             session,
@@ -119,13 +130,6 @@ impl Player {
         Rc::clone(saver.list.get_or_init(|| saver.store.list().into()))
     }
 
-    /// Brings the list of saved runs up to date, for a view that has just been opened. A save does
-    /// not notify the views by itself, so that a paused page stays idle.
-    pub fn refresh_saved_runs(&self) {
-        self.save();
-        self.mark_changed(Change::Command);
-    }
-
     /// Returns the key under which Explore's run is saved once the user has changed it.
     pub fn saved_run_key(&self) -> u64 {
         self.0.tabs.borrow().own(Tab::Explore).entry.key
@@ -151,14 +155,8 @@ impl Player {
 
     /// Returns the most recent alert that the user has not dismissed.
     pub fn alert(&self) -> Option<Alert> {
-        self.0
-            .keeper
-            .borrow()
-            .as_ref()?
-            .saver
-            .alerts
-            .last()
-            .cloned()
+        let keeper = self.0.keeper.borrow();
+        keeper.as_ref()?.saver.alerts.last().cloned()
     }
 
     /// Dismisses the current alert. For a deletion, that includes the deletions before it.
@@ -302,10 +300,7 @@ impl Keeper {
 }
 
 /// Gives a tab the run that it had on an earlier page.
-fn resume(playback: &mut Playback, run: Option<OpenRun>, may_play: bool) {
-    let Some(mut run) = run else {
-        return;
-    };
+fn resume(playback: &mut Playback, mut run: OpenRun, may_play: bool) {
     let motion = &mut run.document.bookmark.motion;
     if *motion == Motion::Playing && !may_play {
         *motion = Motion::Idle;

@@ -8,6 +8,7 @@ use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::Tab;
 
+use super::hooks::parse_state;
 use super::{Entry, Keeper, Loss, OpenRun};
 use crate::platform;
 use crate::player::Player;
@@ -34,18 +35,8 @@ impl Player {
         self.resume_replay();
     }
 
-    /// Returns the state for the browser's history entry, which is empty unless Explore shows its
-    /// own run.
-    pub fn history_state(&self) -> String {
-        if self.tab() != Tab::Explore || self.shows_recording() || self.live().is_some() {
-            return String::new();
-        }
-        self.read(|playback| format!("{} {}", playback.entry.id, playback.entry.key))
-    }
-
-    /// Follows the browser to a history entry with this `state` and `fragment`. Returns `false` if
-    /// the entry names none of the user's runs, so that the fragment is just a link.
-    pub fn revisit(&self, state: &str, fragment: &str) -> bool {
+    /// Implements [`Player::revisit`].
+    pub(super) fn revisit_run(&self, state: &str, fragment: &str) -> bool {
         let previous_address = self.with_keeper(|keeper| keeper.previous_address.take());
         let Some((id, key)) = parse_state(state) else {
             return false;
@@ -69,14 +60,6 @@ impl Player {
             self.update(|playback| playback.revisit(&link));
         }
         true
-    }
-
-    /// Makes the run that a link has just opened the one that the history's `state` names, so that
-    /// its other entries lead to it too.
-    pub fn adopt_history_state(&self, state: &str) {
-        if let Some((id, _)) = parse_state(state) {
-            self.update(|playback| playback.entry.id = id);
-        }
     }
 
     /// Makes the run with this `id` current, or else the saved run with this `key`.
@@ -125,9 +108,4 @@ impl Player {
 /// Returns the state and the fragment of the browser's current history entry.
 pub(super) fn address() -> String {
     [platform::history_state(), platform::fragment()].join(" ")
-}
-
-fn parse_state(state: &str) -> Option<(u64, u64)> {
-    let (id, key) = state.split_once(' ')?;
-    Some((id.parse().ok()?, key.parse().ok()?))
 }

@@ -27,7 +27,7 @@ const MAX_CHARS: usize = MAX_MEGABYTES * 1_000_000 / 2;
 /// Room for the two keys of a run, and its mark.
 const OVERHEAD_CHARS: usize = 100;
 
-const RUN_PREFIX: &str = "raftworks-run-";
+pub(super) const RUN_PREFIX: &str = "raftworks-run-";
 const OPEN_PREFIX: &str = "raftworks-open-";
 /// Time for which a run counts as open. A browser that is killed leaves its marks behind.
 const OPEN_MS: u64 = 24 * 60 * 60 * 1_000;
