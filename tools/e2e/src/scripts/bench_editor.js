@@ -1,6 +1,6 @@
 // Opens the scenario editor on a run of 2,000 actions, loads as many lines from a file and formats
-// them. Returns the median time from each input to the frame that shows its result, in
-// milliseconds. The page is never blocked for longer than that.
+// them. Returns for each the longest time between two frames, in milliseconds, as the median of
+// several rounds.
 const LINES = 2000;
 const ROUNDS = 5;
 
@@ -18,18 +18,24 @@ function drop(text) {
 }
 
 /**
- * Returns the time until `input` has put `expected` into the editor.
+ * Returns the longest time between two frames until `input` has put `expected` into the editor.
  * @param {() => void} input
  * @param {string} expected
  * @returns {Promise<number>}
  */
 async function measure(input, expected) {
+  // Let the editor finish what the previous input began.
+  await new Promise((done) => setTimeout(done, 200));
   await nextPaint();
-  const start = performance.now();
+  let start = performance.now();
+  let longestMs = 0;
   input();
-  do await nextPaint();
-  while (!document.querySelector(".editor-marks")?.textContent.includes(expected));
-  return performance.now() - start;
+  do {
+    await nextPaint();
+    longestMs = Math.max(longestMs, performance.now() - start);
+    start = performance.now();
+  } while (!document.querySelector(".editor-marks")?.textContent.includes(expected));
+  return longestMs;
 }
 
 /** @param {number[]} times */
@@ -48,9 +54,10 @@ return (async () => {
     document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "e", bubbles: true }));
   for (let round = 0; round < ROUNDS; round++) {
     open.push(await measure(pressE, "at 1999ms event"));
-    const runText = field().value;
+    const unformatted = field().value.replaceAll("ms event", "ms  event");
 
-    load.push(await measure(() => drop(runText.replaceAll(" event", "  event")), "ms  event"));
+    await measure(() => drop("title short"), "title short");
+    load.push(await measure(() => drop(unformatted), "ms  event"));
     // Formatting restores the run's text, so no draft is left for the next round.
     format.push(await measure(() => click("format-text"), "at 1999ms event"));
     click("close-dialog");

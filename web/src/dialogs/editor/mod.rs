@@ -25,6 +25,10 @@ use crate::player::Player;
 const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
+/// Number of lines by which [`Marks`] grows at a time.
+const LINES_PER_FRAME: usize = 250;
+/// Time after which it grows again, in milliseconds. The browser paints in between.
+const FRAME_MS: u32 = 16;
 
 /// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
@@ -162,11 +166,22 @@ struct MarksProps {
 
 /// The layer that underlines errors. It is a component, so that moving the cursor does not render
 /// every line again.
+///
+/// A long text gets its lines over several frames, because laying them out would block the page.
 #[component]
 fn Marks(props: &MarksProps) -> Html {
+    let lines = &props.view.lines;
+    let limit = use_state_eq(|| LINES_PER_FRAME);
+    let next_limit = (lines.len().min(*limit) + 1).next_multiple_of(LINES_PER_FRAME);
+    let setter = limit.setter();
+    use_effect_with(next_limit, move |&next_limit| {
+        let timer = platform::Timeout::new(FRAME_MS, move || setter.set(next_limit));
+        move || drop(timer)
+    });
+
     html! {
         <pre class="editor-marks" aria-hidden="true" translate="no">
-            { for props.view.lines.iter().map(|line| marked_line(line)) }
+            { for lines.iter().take(*limit).map(|line| marked_line(line)) }
         </pre>
     }
 }
