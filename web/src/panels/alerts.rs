@@ -95,10 +95,12 @@ fn notice(part: &'static str, text: &str, buttons: Html, dismiss: Callback<Mouse
     html! {
         <p data-part={part} data-announce={text.to_owned()}>
             <span>{ text }</span>
-            { buttons }
-            <button type="button" data-action="dismiss" aria-label={t!("page-close")} onclick={dismiss}>
-                { icon(Icon::Cross) }
-            </button>
+            <span>
+                { buttons }
+                <button type="button" data-action="dismiss" aria-label={t!("page-close")} onclick={dismiss}>
+                    { icon(Icon::Cross) }
+                </button>
+            </span>
         </p>
     }
 }

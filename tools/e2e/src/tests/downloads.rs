@@ -23,11 +23,6 @@ fn pages(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let select = "[data-key=server-3] .body";
     for (name, path, clicks) in [
         ("first screen", "", &["[data-command=crash-leader]"][..]),
-        (
-            "challenge",
-            "challenge/split-vote/",
-            &[select, "[data-command='Start election']"],
-        ),
         ("Explore", "#tab=explore", &[select, "[data-control=crash]"]),
     ] {
         let own = visit(browser, server, path)?;
@@ -39,7 +34,18 @@ fn pages(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.wait_for_render()?;
         check_counted(name, &own)?;
     }
-    Ok(())
+
+    // A challenge has nothing to save until its first move, which does not wait for that code.
+    let own = visit(browser, server, "challenge/split-vote/")?;
+    let start_election = "[data-command='Start election']";
+    browser.click(select)?;
+    browser.wait_for(start_election)?;
+    check_counted("challenge", &own)?;
+
+    browser.click(start_election)?;
+    let is_saved = "return Object.keys(localStorage).some((key) => key.includes('-run-'))";
+    browser.wait("the run to be saved", is_saved)?;
+    check_split_points(browser, &own, "[data-part=challenge]", &["saving"])
 }
 
 fn embeds(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -71,9 +77,9 @@ fn on_demand(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             ".recording-panels",
             &["failures"],
         ),
-        ("#tab=break-it", "[data-rule]", &["failures"]),
+        ("#tab=break-it", "[data-rule]", &["failures", "saving"]),
         ("#tab=labs", "[data-part=gallery]", &["labs"]),
-        ("#tab=build", "[data-brief=task]", &["build"]),
+        ("#tab=build", "[data-brief=task]", &["build", "saving"]),
     ] {
         let own = visit(browser, server, path)?;
         check_split_points(browser, &own, content, expected)?;
@@ -166,6 +172,7 @@ fn check_split_points(
         .filter_map(|path| path.strip_prefix("/split_")?.split('-').next())
         .collect();
     // A worker requests its own copy.
+    names.sort_unstable();
     names.dedup();
     check_eq(&format!("the modules for {content}"), &names[..], expected)
 }

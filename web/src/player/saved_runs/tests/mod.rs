@@ -1,5 +1,6 @@
 //! Tests of saving, in a browser that is only its two storages.
 
+mod fixture;
 mod limits;
 mod reload;
 mod tabs;
