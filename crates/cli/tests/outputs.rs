@@ -245,7 +245,7 @@ fn a_saved_failure_is_not_replaced_when_it_is_the_input() {
 
         // With its expectation, the violation would not be a failure.
         let text = read(&saved[0]).replace("expect violates", "# expect violates");
-        let text = format!("# My notes\n{text}");
+        let text = format!("{text}# My notes\n");
         fs::write(&saved[0], &text).unwrap();
         let stem = saved[0].file_stem().unwrap().to_str().unwrap();
         checkout.expect(

@@ -46,7 +46,7 @@ pub struct NumberedFile {
 
 /// Writes to the first of `stem.extension`, `stem_2.extension` and so on that is new or already has
 /// the contents, which `text_at` returns for a path. An existing file is never changed, because it
-/// may be the input of this run or have the user's notes.
+/// may be the input of this run or have the user's notes. The comments at its top may differ.
 ///
 /// # Errors
 ///
@@ -81,7 +81,13 @@ pub fn write_numbered(
 /// Returns whether `path` is a regular file with this text. A link could lead to a pipe or a
 /// device, which may never end.
 fn has_text(path: &Path, text: &str) -> bool {
-    regular_file(path).is_some() && fs::read(path).is_ok_and(|old| old == text.as_bytes())
+    let is_same = |old: String| without_header(&old).eq(without_header(text));
+    regular_file(path).is_some() && fs::read_to_string(path).is_ok_and(is_same)
+}
+
+/// Skips the leading comments, which quote line numbers and so change when the file is run again.
+fn without_header(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().skip_while(|line| line.starts_with('#'))
 }
 
 /// Writes and closes the file that is to replace `old`.
