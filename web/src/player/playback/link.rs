@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::Time;
+use raftworks_sim::{Digest, Time};
 use raftworks_view::app::document::{Bookmark, BranchState, Motion};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::sandbox::NewRun;
@@ -63,7 +63,8 @@ impl Playback {
 
     /// Returns to an earlier state of this run, which `link` from the browser's history names.
     /// Whatever the user has done since then stays, ahead of the playhead or in another branch.
-    pub(in crate::player) fn revisit(&mut self, link: &ShareLink) {
+    /// Only actions that the user had undone there, as `redo_digest` shows, are undone again.
+    pub(in crate::player) fn revisit(&mut self, link: &ShareLink, redo_digest: u64) {
         let mut bookmark = Bookmark {
             linked_moment: self.document().bookmark.linked_moment,
             ..bookmark_of(link)
@@ -75,6 +76,10 @@ impl Playback {
             self.take_branch(id);
         } else if let Some(redone) = self.redone_up_to(&link.actions) {
             self.set_branch(&redone);
+        } else if let Some(undone) = self.undone_back_to(&link.actions)
+            && digest_of(&undone.undone) == redo_digest
+        {
+            self.set_branch(&undone);
         } else if let Some(id) = self.find_branch(&|actions| actions.starts_with(&link.actions)) {
             self.take_branch(id);
             let next = &self.run.actions()[link.actions.len()];
@@ -90,6 +95,11 @@ impl Playback {
 
         self.restore_later_actions();
         self.restore_later(bookmark);
+    }
+
+    /// Returns a number that identifies the redo stack.
+    pub(in crate::player) fn redo_digest(&self) -> u64 {
+        digest_of(&self.undone)
     }
 
     /// Loads the same run again, so that views treat it as newly opened.
@@ -127,6 +137,17 @@ impl Playback {
         })
     }
 
+    /// Returns the current branch with `actions`, if Undo would lead there.
+    fn undone_back_to(&self, actions: &[RunAction]) -> Option<BranchState> {
+        let removed = self.run.actions().strip_prefix(actions)?;
+        let undone = self.undone.iter().chain(removed.iter().rev());
+        Some(BranchState {
+            actions: actions.to_vec(),
+            undone: undone.cloned().collect(),
+            ..BranchState::default()
+        })
+    }
+
     /// Starts a branch that has `actions`, which differ from those of the current one.
     fn fork_with(&mut self, actions: &[RunAction]) {
         let branch = BranchState {
@@ -146,6 +167,16 @@ impl Playback {
         tree.fork(name, time.unwrap_or_default(), Rc::new(parent));
         self.set_branch(&branch);
     }
+}
+
+fn digest_of(actions: &[RunAction]) -> u64 {
+    let mut digest = Digest::new();
+    for action in actions {
+        for byte in action.to_string().bytes() {
+            digest.add(u64::from(byte));
+        }
+    }
+    digest.value()
 }
 
 fn bookmark_of(link: &ShareLink) -> Bookmark {

@@ -1,5 +1,6 @@
 //! The calls that the main module makes, which do nothing until the player keeps its runs.
 
+use super::Entry;
 use super::session::SESSION_KEY;
 use super::store::RUN_PREFIX;
 use crate::platform::{self, BrowserStorage, Storage as _};
@@ -52,7 +53,10 @@ impl Player {
         if self.tab() != Tab::Explore || self.shows_recording() || self.live().is_some() {
             return String::new();
         }
-        self.read(|playback| format!("{} {}", playback.entry.id, playback.entry.key))
+        self.read(|playback| {
+            let Entry { id, key, .. } = playback.entry;
+            format!("{id} {key} {}", playback.redo_digest())
+        })
     }
 
     /// Follows the browser to a history entry with this `state` and `fragment`. Returns `false` if
@@ -65,7 +69,7 @@ impl Player {
     /// Makes the run that a link has just opened the one that the history's `state` names, so that
     /// its other entries lead to it too.
     pub fn adopt_history_state(&self, state: &str) {
-        if let Some((id, _)) = parse_state(state) {
+        if let Some([id, ..]) = parse_state(state) {
             self.update(|playback| playback.entry.id = id);
         }
     }
@@ -92,7 +96,8 @@ impl Player {
     }
 }
 
-pub(super) fn parse_state(state: &str) -> Option<(u64, u64)> {
-    let (id, key) = state.split_once(' ')?;
-    Some((id.parse().ok()?, key.parse().ok()?))
+/// Returns the run's ID, its key and the digest of its redo stack.
+pub(super) fn parse_state(state: &str) -> Option<[u64; 3]> {
+    let mut numbers = state.split(' ').map(|number| number.parse().ok());
+    Some([numbers.next()??, numbers.next()??, numbers.next()??])
 }

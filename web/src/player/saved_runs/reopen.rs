@@ -1,7 +1,8 @@
 //! Returns to a run that the user has worked on: from the list, or through the browser's history.
 //!
 //! A URL cannot tell the user's own run from someone else's link to a like one. So each entry of
-//! the browser's history also has a *state*, `ID KEY`, that names the run which it belongs to.
+//! the browser's history also has a *state*, `ID KEY REDO`. It names the run that the entry belongs
+//! to, and what Redo could bring back there.
 
 use raftworks_view::app::document::Motion;
 use raftworks_view::app::history::HistoryStep;
@@ -38,7 +39,7 @@ impl Player {
     /// Implements [`Player::revisit`].
     pub(super) fn revisit_run(&self, state: &str, fragment: &str) -> bool {
         let previous_address = self.with_keeper(|keeper| keeper.previous_address.take());
-        let Some((id, key)) = parse_state(state) else {
+        let Some([id, key, redo_digest]) = parse_state(state) else {
             return false;
         };
 
@@ -57,7 +58,7 @@ impl Player {
         if let Ok(link) = share_link::decode(fragment)
             && self.read(|playback| playback.has_cluster_of(&link))
         {
-            self.update(|playback| playback.revisit(&link));
+            self.update(|playback| playback.revisit(&link, redo_digest));
         }
         true
     }

@@ -331,6 +331,26 @@ fn back_stays_in_its_run_and_keeps_what_came_later() {
 }
 
 #[test]
+fn back_and_forward_retrace_an_undo() {
+    let tab = BrowserTab::new();
+    tab.act("crash 1");
+    tab.act("crash 2");
+    let done = tab.history_entry();
+    tab.update(Playback::undo);
+    let (undone, screen) = (tab.history_entry(), tab.screen());
+
+    tab.go_to(&done);
+    assert_eq!(tab.actions(), ["crash 1", "crash 2"]);
+    tab.go_to(&undone);
+    assert_eq!(tab.screen(), screen);
+
+    // The user has never undone this action, so Back must not leave it to Redo alone.
+    tab.act("crash 3");
+    tab.go_to(&undone);
+    assert_eq!(tab.actions(), ["crash 1", "crash 3"]);
+}
+
+#[test]
 fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
     let tab = rewound();
     tab.act(COMMANDS[6]);
