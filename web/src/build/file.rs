@@ -267,9 +267,5 @@ fn protect_unsaved(source: Option<&str>) {
     let file = source.map(|source| (t!("file-download"), source));
     platform::set_unsaved_file(FILE_NAME, file);
 
-    let window = platform::window().filter(|_| source.is_some());
-    UNLOAD_WARNING.set(window.map(|window| {
-        let options = gloo_events::EventListenerOptions::enable_prevent_default();
-        Listener::new_with_options(&window, "beforeunload", options, Event::prevent_default)
-    }));
+    UNLOAD_WARNING.set(source.and_then(|_| platform::confirm_leaving()));
 }

@@ -29,6 +29,7 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
+use crate::panels::Alerts;
 use crate::platform::label_id;
 use crate::player::LivePart;
 
@@ -108,6 +109,10 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
                 { title_bar(title, &close) }
             }
             <div class="dialog-body">{ body }</div>
+            // The dialog covers the page, where these notices usually are.
+            if shown.is_some() {
+                <Alerts player={player.clone()} save_file={|run| save_run_file(&run)} />
+            }
         </dialog>
     }
 }

@@ -82,7 +82,7 @@ fn run_notice(player: &Player, alert: &Alert, save_file: &Callback<SavedRun>) ->
 
 fn branch_notice(player: &Player, text: &str) -> Html {
     let keep = on_click(player, |player| {
-        player.update(|playback| playback.work.tree.take_back())
+        player.update(|playback| playback.work.tree.take_back());
     });
     let dismiss = on_click(player, |player| {
         player.update(|playback| playback.work.tree.forget_removed());

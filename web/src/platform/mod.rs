@@ -96,6 +96,23 @@ pub fn capture_events(name: &'static str, handle: impl FnMut(&web_sys::Event) + 
     }
 }
 
+/// Has the browser ask `question`, and returns whether the user agreed.
+pub fn confirm(question: &str) -> bool {
+    window().is_some_and(|window| window.confirm_with_message(question) == Ok(true))
+}
+
+/// Has the browser ask before it leaves the page, for as long as the result lives.
+pub fn confirm_leaving() -> Option<Listener> {
+    let options = gloo_events::EventListenerOptions::enable_prevent_default();
+    let ask = web_sys::Event::prevent_default;
+    Some(Listener::new_with_options(
+        window()?.as_ref(),
+        "beforeunload",
+        options,
+        ask,
+    ))
+}
+
 /// Dispatches a custom event with this name on the window.
 pub fn dispatch_event(name: &str) {
     if let (Some(window), Ok(event)) = (window(), web_sys::CustomEvent::new(name)) {

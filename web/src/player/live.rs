@@ -62,6 +62,13 @@ impl Player {
         Some(Rc::clone(&tabs.live.as_ref()?.source))
     }
 
+    /// Returns whether there is a live cluster, shown or not, on which the user has acted.
+    pub fn has_changed_live_run(&self) -> bool {
+        let tabs = self.0.tabs.borrow();
+        let live = tabs.live.as_ref();
+        live.is_some_and(|live| live.playback.has_been_acted_on())
+    }
+
     /// Shows the `playback` of `live` in Explore, in place of any earlier live cluster.
     pub fn open_live(&self, live: Rc<dyn LiveCluster>, playback: Playback) {
         self.switch_tab(Tab::Explore);

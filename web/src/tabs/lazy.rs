@@ -268,7 +268,7 @@ fn run_file_saver(ui: &UiContext) -> Callback<SavedRun> {
     let player = ui.player.clone();
     Callback::from(move |run: SavedRun| {
         when_loaded(&player, move |dialogs: Dialogs| {
-            (dialogs.save_run_file)(&run)
+            (dialogs.save_run_file)(&run);
         });
     })
 }

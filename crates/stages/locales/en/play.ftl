@@ -37,4 +37,5 @@ play-full = This cluster has reached its memory limit.
 play-unavailable = The JavaScript engine could not be loaded.
 play-engine = The JavaScript engine has failed.
 play-reopen = To continue, open a new cluster from the Build tab.
+play-replace-question = Start a cluster with this code? Your actions on the cluster of your earlier code will be lost.
 play-refused = The run cannot continue from here. { $reason }

@@ -152,10 +152,14 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
 }
 
 fn has_same_story(example: &Scenario, run: &Run) -> bool {
+    // A link has the scenario as it is printed, where the steps are on other lines.
+    let lines = |scenario: &Scenario| -> Vec<String> {
+        scenario.steps.iter().map(ToString::to_string).collect()
+    };
     let shown = run.scenario();
     example.cluster == shown.cluster
         && example.links == shown.links
-        && example.steps == shown.steps
+        && lines(example) == lines(shown)
         && example.seed == run.seed()
         && run.actions().is_empty()
 }

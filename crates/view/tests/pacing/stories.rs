@@ -5,7 +5,9 @@ use raftworks_scenario::Scenario;
 use raftworks_sim::{Rule, Time};
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
 use raftworks_view::describe::LabelKind;
-use raftworks_view::explain::rule_story::{RuleStory, forbidden_step};
+use raftworks_view::explain::rule_story::{
+    RuleStory, forbidden_step, prevented_step, repaired_rule,
+};
 use raftworks_view::scenarios::introduction;
 use raftworks_view::timeline::steps::Steps;
 use raftworks_view::timeline::{Clip, Plan, Position, Speed, Stop};
@@ -24,6 +26,22 @@ fn assert_within(max_s: f64, durations_ms: &[(impl AsRef<str>, f64)]) {
         }
     }
     assert!(too_long.is_empty(), "longer than {max_s} s: {too_long:?}");
+}
+
+#[test]
+fn every_break_it_story_is_recognized_from_its_text() {
+    for rule in Rule::all() {
+        let reopen = |story: &RuleStory| new_run(Scenario::parse(&story.text()).unwrap());
+        let broken = RuleStory::broken(rule).unwrap();
+        let forbidden = forbidden_step(&reopen(&broken)).expect(rule.name());
+        assert_eq!(repaired_rule(&broken.text(), &reopen(&broken)), None);
+
+        let repaired = RuleStory::repaired(reopen(&broken).scenario(), rule);
+        let run = reopen(&repaired);
+        assert_eq!(repaired_rule(&repaired.text(), &run), Some(rule));
+        let prevented = prevented_step(&run, rule).expect(rule.name());
+        assert_eq!(prevented.sentence, forbidden.sentence);
+    }
 }
 
 #[test]

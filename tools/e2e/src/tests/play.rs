@@ -41,10 +41,13 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     exception(browser)?;
     violation(browser)?;
 
+    let played = browser.digest()?;
     browser.click("[data-command=back-to-code]")?;
     browser.wait_for("[data-brief=pass]")?;
 
-    browser.click("[data-nav=explore]")?;
+    browser.click("[data-command=play-with-cluster]")?;
+    browser.wait_for("[data-command=close-play]")?;
+    check_eq("the cluster of the same code", browser.digest()?, played)?;
     browser.click("[data-command=close-play]")?;
     browser.wait_for("[data-command=add-server]")?;
     check_eq("the user's run", browser.digest()?, own)
@@ -55,7 +58,14 @@ fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
 
+    let asks = "return !dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    browser.wait_for(CAPTION)?;
+    check(
+        "an unchanged run is left without asking",
+        browser.run(asks)? == false,
+    )?;
     browser.click(".toolbar [data-command=read]")?;
+    browser.wait("the question before a reload", asks)?;
     browser.wait(
         "the read",
         "return raftworks.state().last_action?.startsWith('read x')",

@@ -110,7 +110,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
             if let Some(dialogs) = dialogs {
                 { (dialogs.render)(ui, dropped) }
             }
-            <div>{ panels.map(|panels| (panels.alerts)(ui)) }</div>
+            <div>{ panels.filter(|_| state.dialog.is_none()).map(|panels| (panels.alerts)(ui)) }</div>
         </div>
     }
 }

@@ -36,10 +36,30 @@ use crate::player::{
 /// The seed of the first run.
 const FIRST_SEED: u64 = 1;
 
+thread_local! {
+    /// The latest cluster, for as long as the player keeps it.
+    static LATEST: RefCell<Weak<Play>> = const { RefCell::new(Weak::new()) };
+}
+
 /// Starts a cluster that runs `source` with the features of `stage`, and shows it in Explore unless
 /// the user leaves Build first. If the code cannot run, the brief says why.
+///
+/// If the user has acted on a cluster of the same code, returns to that instead.
 pub(super) fn open(ui: &UiContext, source: &str, stage: Stage) {
     let player = ui.player.clone();
+    if let Some(latest) = LATEST.with_borrow(Weak::upgrade)
+        && player.has_changed_live_run()
+    {
+        if latest.source == source && latest.stage == stage {
+            player.switch_tab(Tab::Explore);
+            player.close_recording();
+            return;
+        }
+        if !platform::confirm(t!("play-replace-question")) {
+            return;
+        }
+    }
+
     let play = Play::new(&player, source, stage);
     spawn_local(async move {
         let load = async || platform::load_style_sheet(crate::recording::open::STYLE_SHEET).await;
@@ -51,17 +71,20 @@ pub(super) fn open(ui: &UiContext, source: &str, stage: Stage) {
 /// A cluster of the learner's servers. Dropping it terminates its worker.
 struct Play {
     player: Player,
+    source: String,
     stage: Stage,
     stream: RefCell<Stream>,
     worker: Option<Worker>,
     phase: RefCell<Phase>,
+    /// The run cannot outlive its worker, so the browser asks before a reload ends the user's actions.
+    unload_warning: RefCell<Option<platform::Listener>>,
     _subscription: Subscription,
 }
 
 /// The phases of a cluster, in order.
 enum Phase {
-    /// The worker has yet to be sent this code.
-    Unsent(String),
+    /// The worker has yet to be sent the code.
+    Unsent,
     /// The worker is loading the code and starting the servers, which the status bar reports. The
     /// cluster keeps itself alive until the worker responds or fails.
     Starting {
@@ -85,10 +108,12 @@ impl Play {
             let on_change = Callback::from(move |()| play.upgrade().iter().for_each(Play::sync));
             Play {
                 player: player.clone(),
+                source: source.to_owned(),
                 stage,
                 stream: RefCell::new(Stream::new(stage, FILE_NAME)),
                 worker: Worker::start(),
-                phase: RefCell::new(Phase::Unsent(source.to_owned())),
+                phase: RefCell::new(Phase::Unsent),
+                unload_warning: RefCell::default(),
                 _subscription: player.on_change(UpdateRate::EveryFrame, on_change),
             }
         })
@@ -117,6 +142,7 @@ impl Play {
     /// Does what the stream asks for. Only a change to the player or a response leads here, so
     /// nothing runs while playback is paused or the page is hidden.
     fn sync(self: &Rc<Self>) {
+        self.protect_actions();
         if self.has_started() && !self.is_shown() {
             return;
         }
@@ -133,6 +159,14 @@ impl Play {
         let has_ended = |run: &Run, _| self.ending(run).is_some();
         if self.is_shown() && self.player.playhead().playing && self.player.with(has_ended) {
             self.player.pause();
+        }
+    }
+
+    fn protect_actions(&self) {
+        let has_actions = self.is_shown() && self.player.has_changed_live_run();
+        let mut warning = self.unload_warning.borrow_mut();
+        if has_actions != warning.is_some() {
+            *warning = has_actions.then(platform::confirm_leaving).flatten();
         }
     }
 
@@ -165,15 +199,14 @@ impl Play {
 
     fn begin_starting(self: &Rc<Self>) -> Option<String> {
         let mut phase = self.phase.borrow_mut();
-        let Phase::Unsent(source) = &mut *phase else {
+        if !matches!(*phase, Phase::Unsent) {
             return None;
-        };
-        let source = std::mem::take(source);
+        }
         *phase = Phase::Starting {
             _play: Rc::clone(self),
             _status: self.player.begin_download(),
         };
-        Some(source)
+        Some(self.source.clone())
     }
 
     fn send(self: &Rc<Self>, request: Request) {
@@ -213,6 +246,7 @@ impl Play {
             self.player
                 .update(|playback| playback.replace(saved, Some(HistoryStep::Restart)));
         } else if self.player.tab() == Tab::Build {
+            LATEST.set(Rc::downgrade(self));
             self.player
                 .open_live(Rc::clone(self) as _, Playback::new(saved));
             self.player.autoplay();

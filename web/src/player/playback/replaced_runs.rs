@@ -60,6 +60,14 @@ impl ReplacedRuns {
 }
 
 impl Playback {
+    /// Returns whether the user has acted on this run, or on one that Undo returns to.
+    pub(in crate::player) fn has_been_acted_on(&self) -> bool {
+        let mut earlier = self.replaced.earlier.iter();
+        !self.run.actions().is_empty()
+            || self.work.tree.all().len() > 1
+            || earlier.any(|replaced| replaced.run.document.has_work())
+    }
+
     /// Returns whether this is the cluster that the tab opened with, and the user has not changed it.
     pub fn is_fresh(&self) -> bool {
         self.replaced.earlier.is_empty()

@@ -20,20 +20,19 @@ impl Player {
         // The listeners last as long as the page.
         let player = self.clone();
         platform::on_storage_full(Rc::new(move |write| player.make_room(write)));
-        let events: [(&str, fn(&Player)); 4] = [
-            ("visibilitychange", Player::on_visibility_change),
-            ("pagehide", Player::on_page_hide),
-            ("pageshow", Player::on_page_show),
-            ("storage", Player::on_other_tab_change),
-        ];
-        for (name, handle) in events {
-            let player = self.clone();
-            platform::capture_events(name, move |_| {
-                if !platform::has_crashed() {
-                    handle(&player);
-                }
-            });
-        }
+        self.on_event("visibilitychange", Player::on_visibility_change);
+        self.on_event("pagehide", Player::on_page_hide);
+        self.on_event("pageshow", Player::on_page_show);
+        self.on_event("storage", Player::on_other_tab_change);
+    }
+
+    fn on_event(&self, name: &'static str, handle: fn(&Player)) {
+        let player = self.clone();
+        platform::capture_events(name, move |_| {
+            if !platform::has_crashed() {
+                handle(&player);
+            }
+        });
     }
 
     /// A browser that is killed sends no `pagehide`, but a phone hides the page first.

@@ -5,7 +5,7 @@ use raftworks_view::editor::draft::Edits;
 
 use super::saver::Saver;
 use super::{Entry, Keeper, OpenRun, SavedRun};
-use crate::player::Player;
+use crate::player::{Playback, Player};
 
 /// The keys under which release 0.1.0 keeps its one draft: the original text, and the edited one.
 const RELEASED_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
@@ -18,7 +18,7 @@ impl Player {
     pub fn draft(&self) -> Option<Edits> {
         self.keep_runs_in_browser();
         self.save();
-        let document = self.read(|playback| playback.document());
+        let document = self.read(Playback::document);
         if document.has_work() {
             return document.work.draft;
         }
