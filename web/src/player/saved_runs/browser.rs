@@ -38,16 +38,12 @@ impl Player {
     /// A browser that is killed sends no `pagehide`, but a phone hides the page first.
     fn on_visibility_change(&self) {
         self.with_keeper(|keeper| keeper.saver.is_visible = !platform::is_hidden());
-        if !self.is_outdated() {
-            self.refresh_saved_runs();
-        }
+        self.refresh_saved_runs();
     }
 
     pub(super) fn on_page_hide(&self) {
         self.with_keeper(|keeper| keeper.saver.is_visible = false);
-        if !self.is_outdated() {
-            self.save();
-        }
+        self.save();
         self.with_keeper(|keeper| keeper.mark_open(None));
         self.0.has_left.set(true);
     }

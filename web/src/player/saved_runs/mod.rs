@@ -105,6 +105,11 @@ impl Player {
 
     /// Writes every run that has changed, and the session.
     pub fn save(&self) {
+        // A timer can outlast `pagehide`, when the session already belongs to the next page.
+        if self.0.has_left.get() {
+            return;
+        }
+
         self.with_keeper(|keeper| {
             let (mut current, mut rest) = (SessionText::default(), SessionText::default());
             let speed = self.in_tab(Tab::Explore, |explore| explore.speed);

@@ -271,6 +271,20 @@ fn a_run_beyond_the_limits_of_a_link_survives_a_restart() {
 }
 
 #[test]
+fn a_page_that_was_left_does_not_overwrite_the_next_one() {
+    let tab = rewound();
+    let left = tab.player.clone();
+    let tab = tab.reload();
+    tab.player.open_new_cluster(3);
+    tab.player.save();
+
+    left.seek_time(0);
+    left.save();
+    let tab = BrowserTab::open(tab.local, tab.session);
+    assert_eq!(tab.player.with(|run, _| run.world().hosts().len()), 3);
+}
+
+#[test]
 fn a_run_is_not_simulated_until_it_is_shown() {
     let tab = rewound();
     let before = tab.player.read(Playback::document).encode();
