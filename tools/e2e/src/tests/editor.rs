@@ -253,7 +253,7 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_restored = format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'");
     browser.wait("the draft to be restored", &is_restored)?;
 
-    // In another scenario, the draft can be exchanged for that scenario's text.
+    // Another scenario has its own text, and the draft stays with its run.
     browser.press(&["Escape"])?;
     browser.wait(
         "the editor to close",
@@ -266,12 +266,19 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
 
     browser.press(&["e"])?;
-    browser.wait_for("[data-part=outdated-draft]")?;
-    browser.click("[data-action=show-run]")?;
     let has_other_text =
         format!("return {FIELD}?.value.startsWith('title') && {FIELD}.value.includes('Figure 7')");
+    browser.wait("the other scenario's text", &has_other_text)?;
+
+    browser.reload()?;
+    browser.click("[data-command=undo]")?;
+    browser.wait(
+        "the first run",
+        "return raftworks.state().scenario !== 'figure-7'",
+    )?;
+    browser.press(&["e"])?;
     browser
-        .wait("the other scenario's text", &has_other_text)
+        .wait("the draft of the first run", &is_restored)
         .map(drop)
 }
 

@@ -99,14 +99,17 @@ fn make_room(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("raftworks.open(`title \"Long\"\\n# ${'x'.repeat(30000)}`)")?;
     act_and_save(browser, "crash 1")?;
     browser.load(&server.url("index.html#tab=build"))?;
-    browser.wait_for(".cm-content")?;
+    let code = "document.querySelector('[data-part=editor] > div')?.shadowRoot?.querySelector('.cm-content')";
+    browser.wait("the editor", &format!("return !!{code}"))?;
+    // The code that keeps the runs is downloaded beside Build, and first writes the session.
+    browser.wait("the saved runs", "return sessionStorage.length > 0")?;
     let fill = r"
         for (let size = 1 << 20, key = 0; size >= 1; ) {
             try { localStorage.setItem(key++, 'x'.repeat(size)); } catch { size >>= 1; }
         }";
     browser.run(fill)?;
 
-    browser.click(".cm-content")?;
+    browser.run(&format!("{code}.focus()"))?;
     browser.type_text("//mine")?;
     let is_saved = "return localStorage['raftworks-build-file']?.includes('//mine')";
     browser.wait("the code to be saved", is_saved)?;
