@@ -5,17 +5,19 @@
 //! error list and the action buttons. Parsing and formatting are left to the simulator.
 
 mod files;
+mod marks;
 mod state;
 
 use std::rc::Rc;
 
 use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{Scenario, format};
-use raftworks_view::editor::{EditorView, Segment, completions, editor, labels};
+use raftworks_view::editor::{EditorView, completions, editor, labels};
 use raftworks_view::t;
 use yew::prelude::*;
 
 use self::files::{open_button, replace_question, save_button, use_dropped_file};
+use self::marks::Marks;
 use self::state::{Contents, EditorState, use_editor_state};
 use crate::components::{button, button_if};
 use crate::platform::{self, label_id};
@@ -25,10 +27,6 @@ use crate::player::Player;
 const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
-/// Number of lines by which [`Marks`] grows at a time.
-const LINES_PER_FRAME: usize = 250;
-/// Time after which it grows again, in milliseconds. The browser paints in between.
-const FRAME_MS: u32 = 16;
 
 /// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
@@ -156,46 +154,6 @@ fn text_area(state: &EditorState, run: &Callback<()>) -> Html {
             onclick={sync.reform(|_: MouseEvent| ())}
         />
     }
-}
-
-/// Properties of [`Marks`].
-#[derive(Properties, PartialEq)]
-struct MarksProps {
-    view: Rc<EditorView>,
-}
-
-/// The layer that underlines errors. It is a component, so that moving the cursor does not render
-/// every line again.
-///
-/// A long text gets its lines over several frames, because laying them out would block the page.
-#[component]
-fn Marks(props: &MarksProps) -> Html {
-    let lines = &props.view.lines;
-    let limit = use_state_eq(|| LINES_PER_FRAME);
-    let next_limit = (lines.len().min(*limit) + 1).next_multiple_of(LINES_PER_FRAME);
-    let setter = limit.setter();
-    use_effect_with(next_limit, move |&next_limit| {
-        let timer = platform::Timeout::new(FRAME_MS, move || setter.set(next_limit));
-        move || drop(timer)
-    });
-
-    html! {
-        <pre class="editor-marks" aria-hidden="true" translate="no">
-            { for lines.iter().take(*limit).map(|line| marked_line(line)) }
-        </pre>
-    }
-}
-
-/// Renders a line of [`Marks`]. The style sheet numbers it.
-fn marked_line(segments: &[Segment]) -> Html {
-    let segment = |Segment { text, is_error }: &Segment| {
-        if *is_error {
-            html! { <span class="wrong">{ text }</span> }
-        } else {
-            html! { { text } }
-        }
-    };
-    html! { <span class="editor-line">{ for segments.iter().map(segment) }</span> }
 }
 
 /// Returns the error summary for screen readers, updated once the user stops typing.
