@@ -33,13 +33,13 @@ fn every_break_it_story_is_recognized_from_its_text() {
     for rule in Rule::all() {
         let reopen = |story: &RuleStory| new_run(Scenario::parse(&story.text()).unwrap());
         let broken = RuleStory::broken(rule).unwrap();
-        let forbidden = forbidden_step(&reopen(&broken)).expect(rule.name());
+        let forbidden = forbidden_step(&reopen(&broken)).unwrap_or_else(|| panic!("{rule:?}"));
         assert_eq!(repaired_rule(&broken.text(), &reopen(&broken)), None);
 
         let repaired = RuleStory::repaired(reopen(&broken).scenario(), rule);
         let run = reopen(&repaired);
         assert_eq!(repaired_rule(&repaired.text(), &run), Some(rule));
-        let prevented = prevented_step(&run, rule).expect(rule.name());
+        let prevented = prevented_step(&run, rule).unwrap_or_else(|| panic!("{rule:?}"));
         assert_eq!(prevented.sentence, forbidden.sentence);
     }
 }
