@@ -22,7 +22,7 @@ mod reopen;
 mod saver;
 mod session;
 mod store;
-#[cfg(test)]
+#[cfg(all(test, not(target_arch = "wasm32")))]
 mod tests;
 
 use std::rc::Rc;
