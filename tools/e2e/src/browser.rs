@@ -73,11 +73,13 @@ impl<'a> Browser<'a> {
     /// Loads a URL as a new page, even if it differs from the current one only in its fragment.
     /// As in a new browser tab, Explore does not keep its run.
     pub(crate) fn load(&self, url: &str) -> TestResult {
-        // The playground saves the run when it unloads, and this listener runs after that. A blank
-        // page has no storage.
-        self.run(
-            "if (origin !== 'null') addEventListener('pagehide', () => sessionStorage.clear())",
-        )?;
+        // The playground saves for the last time at `pagehide`. Firefox can lose what is cleared
+        // during the real event, so it is sent early. A blank page has no storage.
+        let end_session = r"
+            if (origin === 'null') return;
+            dispatchEvent(new Event('pagehide'));
+            sessionStorage.clear();";
+        self.run(end_session)?;
         self.navigate("about:blank")?;
         self.navigate(url)
     }
