@@ -52,7 +52,7 @@ fn run_notice(player: &Player, alert: &Alert, save_file: &Callback<SavedRun>) ->
         Loss::Damaged => t!("runs-damaged", run),
     };
 
-    // The file reads the alert again, because a run that cannot be saved goes on changing.
+    // The file reads the alert again, because a run that cannot be saved keeps changing.
     let save = {
         let (player, save_file) = (player.clone(), save_file.clone());
         Callback::from(move |_| {

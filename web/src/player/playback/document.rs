@@ -133,7 +133,7 @@ impl Playback {
 
     /// Replays the run until `is_over_budget` objects to the number of new events.
     pub(super) fn continue_restoring(&mut self, is_over_budget: &dyn Fn(u64) -> bool) {
-        // A second pass goes on to a bookmark that has only a time.
+        // A second pass continues to a bookmark that has only a time.
         for _ in 0..2 {
             let target = self.restore_target();
             if !approach(&mut self.run, target, is_over_budget) {

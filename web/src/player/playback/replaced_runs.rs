@@ -159,7 +159,7 @@ impl Playback {
         }
     }
 
-    /// Makes `other` the current run, and returns the run that it replaces. Playback goes on, or
+    /// Makes `other` the current run, and returns the run that it replaces. Playback continues, or
     /// stays paused.
     fn swap_run(&mut self, other: ReplacedRun) -> Option<ReplacedRun> {
         let OpenRun {

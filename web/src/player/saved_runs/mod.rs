@@ -77,7 +77,7 @@ impl Player {
             self.in_tab(tab, |playback| playback.replaced.unsaved = Some(Vec::new()));
         }
 
-        // Only Explore goes on playing: "Break it" would run past the point that it was heading for.
+        // Only Explore keeps playing: "Break it" would run past the point that it was heading for.
         if let Some(run) = loaded.break_it {
             self.in_tab(Tab::BreakIt, |playback| resume(playback, run, false));
         }

@@ -98,7 +98,7 @@ impl Player {
         run.flatten()
     }
 
-    /// Replaces Explore's run with `run`, which stands still until the user goes on.
+    /// Replaces Explore's run with `run`, which is paused until the user acts or presses Play.
     fn open_own_run(&self, mut run: OpenRun) -> bool {
         run.document.bookmark.motion = Motion::Idle;
         let step = Some(HistoryStep::Open);

@@ -14,7 +14,7 @@ use crate::platform;
 /// Maximum number of alerts that wait for the user.
 const MAX_ALERTS: usize = 2 * super::MAX_RUNS;
 
-/// What a browser tab knows about the saved copy of a run.
+/// A browser tab's record of the saved copy of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub(in crate::player) struct Entry {
     /// Identifies the run in the browser's history. Unlike `key`, it stays when the run is copied.
@@ -96,7 +96,7 @@ pub enum Loss {
     Damaged,
 }
 
-/// Where a run is, as far as the user is concerned.
+/// The place of a run in its tab's undo history.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Place {
     /// It is the current run of its tab.

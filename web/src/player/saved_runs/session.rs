@@ -5,7 +5,7 @@
 //! to the saved runs. Each line is a role, its fields and a text, separated by spaces:
 //!
 //! ```text
-//! page 1 URL
+//! page SPEED HISTORY_STATE FRAGMENT
 //! earlier STEP IS_CHALLENGE ID KEY REVISION IS_AUTHOR DOCUMENT
 //! explore 0 0 ID KEY REVISION IS_AUTHOR DOCUMENT
 //! alert LOSS KEY SAVED_RUN

@@ -259,7 +259,7 @@ impl<R> BranchTree<R> {
         }
     }
 
-    /// Drops a branch for good, and attaches its children to its parent.
+    /// Drops a branch permanently, and attaches its children to its parent.
     fn forget(&mut self, id: u32) {
         let Some(index) = self.index_of(id) else {
             return;
