@@ -36,6 +36,11 @@ impl<T: Clone> SlidingWindow<T> {
         self.middle + self.newer.len() as u64
     }
 
+    /// Returns the elements that the next push will evict, if there are any.
+    pub(super) fn next_to_evict(&self) -> Option<&ChunkedVec<T>> {
+        (self.newer.len() >= HALF_CAPACITY).then_some(&self.older)
+    }
+
     pub(super) fn push(&mut self, element: T) {
         if self.newer.len() >= HALF_CAPACITY {
             self.middle = self.end();

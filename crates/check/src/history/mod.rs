@@ -1,8 +1,11 @@
 //! History of client operations, which is the input to the linearizability check.
 //!
 //! Each operation has one record, created when its client first sends it. Records are stored in
-//! shared chunks, so a checkpoint copies only a few pointers. The oldest records are evicted in
-//! very long runs.
+//! shared chunks, so a checkpoint copies only a few pointers.
+//!
+//! Beyond 100,000 operations, the oldest records are evicted, unless their operation can still end
+//! or be repeated. To see every operation of a run once, read [`History::just_evicted`] after each
+//! event, and [`History::records`] at the end.
 
 mod bounded_list;
 mod key_search;
@@ -10,6 +13,7 @@ mod key_search;
 use bounded_list::SlidingWindow;
 pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
 use raftworks_core::{Index, ServerId, Time};
+use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::{ClientId, Command, CommandResult, Invocation, ReadMode};
 
 /// A position in a run: an event index and its time.
@@ -158,6 +162,10 @@ impl OperationRecord {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     records: SlidingWindow<OperationRecord>,
+    /// Records that are older than the window but still needed, in order of invocation.
+    overdue: ChunkedVec<OperationRecord>,
+    /// Records that the current event has evicted.
+    just_evicted: ChunkedVec<OperationRecord>,
     /// Mapping from sequence number to operation number, for each client.
     clients: Vec<SlidingWindow<u64>>,
 }
@@ -175,17 +183,37 @@ impl History {
 
     /// Returns the number of old operations that have been evicted.
     pub fn evicted(&self) -> u64 {
-        self.records.start()
+        self.records.start() - self.overdue.len() as u64
+    }
+
+    /// Returns the operations that the latest event has evicted. All of them have ended.
+    pub fn just_evicted(&self) -> impl Iterator<Item = &OperationRecord> {
+        self.just_evicted.iter()
     }
 
     /// Returns the operation with the given number, or `None` if it was evicted or does not exist.
     pub fn get(&self, number: u64) -> Option<&OperationRecord> {
-        self.records.get(number)
+        self.records
+            .get(number)
+            .or_else(|| self.overdue.get(self.overdue_position(number)?))
+    }
+
+    fn get_mut(&mut self, number: u64) -> Option<&mut OperationRecord> {
+        if number >= self.records.start() {
+            return self.records.get_mut(number);
+        }
+        self.overdue.get_mut(self.overdue_position(number)?)
+    }
+
+    #[cold]
+    fn overdue_position(&self, number: u64) -> Option<usize> {
+        let position = self.overdue.partition_point(|old| old.number < number);
+        (self.overdue.get(position)?.number == number).then_some(position)
     }
 
     /// Returns the retained operations in order of invocation.
     pub fn records(&self) -> impl Iterator<Item = &OperationRecord> {
-        self.records.iter()
+        self.overdue.iter().chain(self.records.iter())
     }
 
     /// Looks up an operation by client and sequence number.
@@ -194,12 +222,46 @@ impl History {
     }
 
     fn number_of(&self, client: ClientId, sequence: u64) -> Option<u64> {
-        let client = self.clients.get(client.0 as usize)?;
+        let numbers = self.clients.get(client.0 as usize)?;
         // Sequence numbers start at 1.
-        client.get(sequence.checked_sub(1)?).copied()
+        if let Some(&number) = numbers.get(sequence.checked_sub(1)?) {
+            return Some(number);
+        }
+
+        let mut overdue = self.overdue.iter();
+        let record =
+            overdue.find(|old| old.client == client && old.invocation.sequence() == sequence);
+        Some(record?.number)
     }
 
-    /// Records the invocation of an operation and returns its number.
+    /// Forgets the records that the previous event evicted.
+    #[inline]
+    pub(crate) fn begin_event(&mut self) {
+        if !self.just_evicted.is_empty() {
+            self.just_evicted = ChunkedVec::default();
+        }
+    }
+
+    /// Evicts the oldest records if the next one would not fit. Keeps those that are pending, and
+    /// those for which `may_repeat` holds.
+    #[inline]
+    pub(crate) fn make_room(&mut self, may_repeat: impl Fn(&OperationRecord) -> bool) {
+        let Some(oldest) = self.records.next_to_evict() else {
+            return;
+        };
+
+        let overdue = std::mem::take(&mut self.overdue);
+        for record in overdue.iter().chain(oldest.iter()) {
+            let list = if record.ended().is_none() || may_repeat(record) {
+                &mut self.overdue
+            } else {
+                &mut self.just_evicted
+            };
+            list.push(record.clone());
+        }
+    }
+
+    /// Records the invocation of an operation and returns its number. Call [`Self::make_room`] first.
     pub(crate) fn begin(
         &mut self,
         client: ClientId,
@@ -234,7 +296,7 @@ impl History {
     }
 
     pub(crate) fn record_attempt(&mut self, number: u64, server: ServerId) {
-        if let Some(record) = self.records.get_mut(number) {
+        if let Some(record) = self.get_mut(number) {
             record.contacted.push(server);
             // An abandoned operation that is resent remains one operation, from its first
             // invocation: either attempt may be the one that takes effect.
@@ -248,7 +310,7 @@ impl History {
         let Some(number) = self.number_of(command.client(), command.sequence()) else {
             return false;
         };
-        let Some(record) = self.records.get_mut(number) else {
+        let Some(record) = self.get_mut(number) else {
             return false;
         };
         record.effect = Some(effect);
@@ -257,8 +319,9 @@ impl History {
 
     /// Forgets the effects of all entries after index `kept`.
     pub(crate) fn discard_after(&mut self, kept: Index) {
-        for number in self.records.start()..self.records.end() {
-            if let Some(record) = self.records.get_mut(number) {
+        let numbers: Vec<u64> = self.records().map(|record| record.number).collect();
+        for number in numbers {
+            if let Some(record) = self.get_mut(number) {
                 record.effect.take_if(|effect| effect.index > kept);
                 record.must_follow = record.must_follow.min(kept);
             }
@@ -266,7 +329,7 @@ impl History {
     }
 
     pub(crate) fn set_status(&mut self, number: u64, status: OperationStatus) {
-        if let Some(record) = self.records.get_mut(number) {
+        if let Some(record) = self.get_mut(number) {
             record.status = status;
         }
     }

@@ -154,6 +154,14 @@ struct ReceivedResponse<'a> {
 impl ResponseChecker {
     /// Records the invocation of an operation and returns its number in the history.
     pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
+        // Without its record, a late duplicate of a command would take effect a second time.
+        let first_pending = &self.first_pending;
+        self.history.make_room(|record| {
+            let session = first_pending.get(record.client.0 as usize);
+            let is_open = |first: &FirstPending| record.invocation.sequence() >= first.get();
+            record.effect.is_some() && session.is_some_and(is_open)
+        });
+
         let min_version = self
             .keys
             .get(invocation.key())

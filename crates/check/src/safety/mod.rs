@@ -213,6 +213,7 @@ impl Checker {
     /// Starts an event. Subsequent violations are attributed to it.
     pub(crate) fn begin_event(&mut self, number: u64, time: Time) {
         self.results.begin_event(number, time);
+        self.responses.history.begin_event();
     }
 
     /// Ends the current event, reporting a violation of I24 if it aborted the run.

@@ -60,9 +60,10 @@ pub(crate) fn recovery_write(value: &str) -> Action {
 /// Reads each key on which an operation was acknowledged, so that a client sees a lost write. Then
 /// reads once outside the log, if the implementation declares that.
 pub(crate) fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
-    let history = world.history();
-    let keys: BTreeSet<String> = (history.evicted()..history.len())
-        .filter_map(|number| history.get(number))
+    // A random scenario has too few events for the history to evict a request.
+    let keys: BTreeSet<String> = world
+        .history()
+        .records()
         .filter(|record| matches!(record.status, OperationStatus::Completed { .. }))
         .map(|record| record.invocation.key().to_owned())
         .collect();
