@@ -12,12 +12,18 @@ pub(crate) fn check(run: &Run) -> Result<(), String> {
         return Ok(());
     }
 
-    let limit = Run::MAX_EVENTS;
-    let at = time(run.world().now().0);
-    Err(with_help(
-        &format!("the run reached the limit of {limit} events at {at}"),
+    Err(error(Run::MAX_EVENTS, run.world().now()))
+}
+
+/// Returns the error for a run that has reached `limit` events.
+pub(crate) fn error(limit: u64, at: Time) -> String {
+    with_help(
+        &format!(
+            "the run reached the limit of {limit} events at {}",
+            time(at.0)
+        ),
         "end it earlier, or use fewer servers, requests or repeated steps",
-    ))
+    )
 }
 
 /// Fails if `run` would reach that limit before `end`.

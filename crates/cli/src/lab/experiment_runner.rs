@@ -3,10 +3,13 @@
 use std::ops::ControlFlow;
 
 use raftworks_harness::Pool;
+use raftworks_labs::experiment::outage::MAX_EVENTS;
 use raftworks_labs::experiment::{Runner, Series, Trial};
+use raftworks_sim::Time;
 
 use crate::diagnostic::with_help;
 use crate::progress::bar;
+use crate::run_length;
 
 /// The maximum number of runs at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;
@@ -31,6 +34,14 @@ pub(super) fn run_experiment(series: &[Series]) -> Result<Vec<Vec<Trial>>, Strin
 
     finished.map_err(|hang| hang.to_string())?;
     Ok(runner.into_results())
+}
+
+/// Fails if one of `trials` ended at the limit on its events, because a later fault would be missed.
+pub(super) fn check_complete(trials: &[Trial]) -> Result<(), String> {
+    match trials.iter().find_map(|trial| trial.event_limit_at_us) {
+        Some(us) => Err(run_length::error(MAX_EVENTS, Time(us))),
+        None => Ok(()),
+    }
 }
 
 fn check_size(series: &[Series]) -> Result<(), String> {

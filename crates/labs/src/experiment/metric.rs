@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Trial;
 use super::no_measurement::Milestones;
-use super::outage::{failovers, run_to_end, trial_scenario, workload_start_us};
+use super::outage::{failovers, is_at_event_limit, run_to_end, trial_scenario, workload_start_us};
 use super::statistics::Statistic;
 
 /// A quantity that is measured in a run.
@@ -62,19 +62,29 @@ impl Metric {
     pub(super) fn measure(self, scenario: &Scenario, seed: u64) -> Trial {
         let scenario = trial_scenario(scenario, seed);
         let mut reached = Milestones::default();
-        let world = run_to_end(&scenario, seed, |world| reached.observe(world));
-
         let start_us = workload_start_us(&scenario);
+        let mut requests = Requests::default();
+        let world = run_to_end(&scenario, seed, |world| {
+            reached.observe(world);
+            for record in world.history().just_evicted() {
+                requests.add(record, self, start_us);
+            }
+        });
+        for record in world.history().records() {
+            requests.add(record, self, start_us);
+        }
+
         let seconds = end_of(&world).0.saturating_sub(start_us).max(1) as f64 / 1e6;
         let values = match self {
             Metric::Failover => failovers(&world).into_iter().map(to_ms).collect(),
-            Metric::Latency => latencies_ms(&world),
-            Metric::Throughput => vec![completed_since(&world, start_us) as f64 / seconds],
+            Metric::Latency => requests.into_latencies_ms(end_of(&world)),
+            Metric::Throughput => vec![requests.completed as f64 / seconds],
         };
         Trial {
             values,
             seconds,
             reached,
+            event_limit_at_us: is_at_event_limit(&world).then(|| world.now().0),
         }
     }
 }
@@ -87,34 +97,46 @@ fn end_of(world: &ScenarioWorld) -> Time {
     if is_cut_short { world.now() } else { until }
 }
 
-/// Returns the latency of each request. A request that is still pending is left out, unless it has
-/// already waited more than twice as long as any that succeeded.
-fn latencies_ms(world: &ScenarioWorld) -> Vec<f64> {
-    let since = |record: &OperationRecord, end: Time| end.0.saturating_sub(record.invoked.time.0);
-    let latency_us = |record: &OperationRecord| match record.status {
-        OperationStatus::Completed { at, .. } => Some(since(record, at.time)),
-        _ => None,
-    };
-
-    let records = || world.history().records();
-    let overdue_us = 2 * records().filter_map(latency_us).max().unwrap_or(0);
-
-    let end = end_of(world);
-    records()
-        .filter(|record| record.ended().is_some() || since(record, end) > overdue_us)
-        .map(|record| to_ms(latency_us(record)))
-        .collect()
+/// The outcomes of a run's requests. They outlast the history, which evicts its oldest records.
+#[derive(Default)]
+struct Requests {
+    /// Number of requests that succeeded once the clients had started.
+    completed: u64,
+    /// The latency of each request that has ended. Kept only for [`Metric::Latency`].
+    latencies_ms: Vec<f64>,
+    /// The longest latency of a request that succeeded.
+    slowest_us: u64,
+    /// The start of each request that is still pending.
+    pending: Vec<Time>,
 }
 
-fn completed_since(world: &ScenarioWorld, start_us: u64) -> usize {
-    world
-        .history()
-        .records()
-        .filter(|record| match record.status {
-            OperationStatus::Completed { at, .. } => at.time.0 >= start_us,
-            _ => false,
-        })
-        .count()
+impl Requests {
+    fn add(&mut self, record: &OperationRecord, metric: Metric, start_us: u64) {
+        let latency_us = match record.status {
+            OperationStatus::Pending => return self.pending.push(record.invoked.time),
+            OperationStatus::Completed { at, .. } => {
+                self.completed += u64::from(at.time.0 >= start_us);
+                Some(at.time.0.saturating_sub(record.invoked.time.0))
+            }
+            OperationStatus::Abandoned { .. } | OperationStatus::Failed { .. } => None,
+        };
+
+        self.slowest_us = self.slowest_us.max(latency_us.unwrap_or(0));
+        if metric == Metric::Latency {
+            self.latencies_ms.push(to_ms(latency_us));
+        }
+    }
+
+    /// Returns the latency of each request. One that is still pending at `end` is left out, unless
+    /// it has already waited more than twice as long as any that succeeded.
+    fn into_latencies_ms(mut self, end: Time) -> Vec<f64> {
+        for start in self.pending {
+            if end.0.saturating_sub(start.0) > 2 * self.slowest_us {
+                self.latencies_ms.push(f64::INFINITY);
+            }
+        }
+        self.latencies_ms
+    }
 }
 
 /// Converts a duration to milliseconds. One that never ended becomes infinite.

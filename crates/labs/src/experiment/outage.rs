@@ -8,7 +8,7 @@ use raftworks_sim::{Action, EventKind, Host, ServerId};
 use serde::{Deserialize, Serialize};
 
 /// The number of events after which a run is cut short.
-const MAX_EVENTS: u64 = 10_000_000;
+pub const MAX_EVENTS: u64 = 10_000_000;
 
 /// The event at which an election counts as finished.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -195,6 +195,12 @@ fn new_world(scenario: &Arc<Scenario>, seed: u64) -> ScenarioWorld {
 
 fn has_next_event(world: &ScenarioWorld, scenario: &Scenario) -> bool {
     world.next_time().is_some_and(|time| time <= scenario.until) && world.events() < MAX_EVENTS
+}
+
+/// Returns whether a finished run stopped at [`MAX_EVENTS`], before the end of its scenario.
+pub(super) fn is_at_event_limit(world: &ScenarioWorld) -> bool {
+    let until = world.scenario().until;
+    world.events() >= MAX_EVENTS && world.next_time().is_some_and(|time| time <= until)
 }
 
 fn is_running(host: &Host) -> bool {

@@ -42,6 +42,8 @@ pub struct Trial {
     pub(crate) seconds: f64,
     /// The progress of a run that measured a [`Metric`].
     pub(super) reached: Milestones,
+    /// The time at which such a run reached the limit on its events. The values end there.
+    pub event_limit_at_us: Option<u64>,
 }
 
 impl Trial {

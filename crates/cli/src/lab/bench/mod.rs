@@ -20,7 +20,7 @@ use raftworks_labs::performance::benchmark::Benchmark;
 use raftworks_labs::performance::load_test::{LoadReport, LoadTest};
 
 use super::experiment_output::{PrintableReport, ReportFormat, print_report};
-use super::experiment_runner::run_experiment;
+use super::experiment_runner::{check_complete, run_experiment};
 use crate::diagnostic::with_help;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input;
@@ -127,7 +127,11 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         swept: arguments.swept.clone(),
         seeds: arguments.seeds.unwrap_or(DEFAULT_SEEDS).range(),
     };
-    let report = benchmark.report(&run_experiment(&benchmark.series())?);
+    let results = run_experiment(&benchmark.series())?;
+    for trials in &results {
+        check_complete(trials)?;
+    }
+    let report = benchmark.report(&results);
     print_and_draw(&report, |size| report.chart(size), arguments)
 }
 
@@ -157,7 +161,15 @@ fn run_load_test(test: &LoadTest) -> Result<LoadReport, String> {
     if test.report(&results).last_below_knee().is_some() {
         results.extend(run_experiment(&series[1..])?);
     }
-    Ok(test.report(&results))
+
+    // Retries can exhaust the events of an overloaded run, whose rest could not undo the overload.
+    let report = test.report(&results);
+    for (level, trials) in report.levels.iter().zip(&results) {
+        if level.is_below_knee {
+            check_complete(trials)?;
+        }
+    }
+    Ok(report)
 }
 
 fn print_and_draw(
