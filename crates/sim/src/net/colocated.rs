@@ -1,12 +1,15 @@
 //! Models clients and other processes that run at the same site as a server, and so are on that
-//! server's side of any network partition.
+//! server's side of any network partition. A client is also as far from each other server as its own
+//! server is.
 
 use raftworks_core::{ServerId, Time};
 
 use crate::context::Context;
+use crate::kv::ClientId;
 use crate::message::{Address, DeliveryOutcome, MessageId};
 use crate::net::Network;
 use crate::net::link::Transit;
+use crate::settings::LinkChange;
 
 /// Stands in for the message kind in RNG keys, so that they never collide with the keys of regular
 /// messages.
@@ -30,6 +33,25 @@ pub(super) fn site_of(cx: &Context, endpoint: Address) -> Option<ServerId> {
 }
 
 impl Network {
+    /// Copies the latency of the link between two servers to the clients at either end: to the
+    /// requests of those at `from`, and to the responses for those at `to`.
+    pub(super) fn share_latency(&mut self, cx: &Context, from: Address, to: Address) {
+        let change = LinkChange {
+            latency: Some(self.link_mut(from, to).settings.latency),
+            ..LinkChange::default()
+        };
+
+        for number in 0..self.clients as u32 {
+            let client = Address::Client(ClientId(number));
+            let site = site_of(cx, client).map(Address::Server);
+            if site == Some(from) {
+                self.link_mut(client, to).change_settings(change);
+            } else if site == Some(to) {
+                self.link_mut(from, client).change_settings(change);
+            }
+        }
+    }
+
     /// Returns the RNG key for a message's latency and outcome.
     ///
     /// An application also runs without Raft, sending other messages. Keying by link and time

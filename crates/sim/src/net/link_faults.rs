@@ -39,8 +39,20 @@ impl Network {
         changed
     }
 
-    pub(crate) fn change_links(&mut self, groups: &[Vec<ServerId>], change: LinkChange) -> bool {
-        self.for_each_link(groups, |link| link.change_settings(change))
+    pub(crate) fn change_links(
+        &mut self,
+        cx: &Context,
+        groups: &[Vec<ServerId>],
+        change: LinkChange,
+    ) -> bool {
+        let mut changed = false;
+        for (from, to) in address_pairs(groups) {
+            changed |= self.link_mut(from, to).change_settings(change);
+            if change.latency.is_some() {
+                self.share_latency(cx, from, to);
+            }
+        }
+        changed
     }
 
     pub(crate) fn flap(

@@ -103,8 +103,11 @@ impl Network {
         let new = Address::Server(ServerId(self.servers as u64));
         for other in others {
             let is_cut = !reachable.contains(&other);
-            self.link_mut(new, Address::Server(other)).set_cut(is_cut);
-            self.link_mut(Address::Server(other), new).set_cut(is_cut);
+            let other = Address::Server(other);
+            for (from, to) in [(new, other), (other, new)] {
+                self.link_mut(from, to).set_cut(is_cut);
+                self.share_latency(cx, from, to);
+            }
         }
     }
 

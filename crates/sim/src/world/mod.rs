@@ -161,7 +161,7 @@ impl World {
 
         for link in links {
             let ends = [world.resolve(&link.from), world.resolve(&link.to)];
-            world.network.change_links(&ends, link.change);
+            world.network.change_links(&world.cx, &ends, link.change);
         }
 
         observer.on_cluster_created(&world.hosts);

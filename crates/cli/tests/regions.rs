@@ -1,0 +1,64 @@
+//! Tests the latency of a client that is near one server, and far from the others.
+
+use crate::common::{file, json};
+
+/// Returns the latency in milliseconds of the last request in a cluster that S1 leads. Without other
+/// `lines`, it is 4 ms: one round trip to the leader, and one to a follower.
+fn latency_ms(lines: &str) -> u64 {
+    let text = format!(
+        "servers 3; until 5s; latency 1ms; disk 0ms; election-timeout 1s..2s; \
+         {lines}; at 0s timeout 1"
+    );
+    let path = file("regions.raft", text.replace("; ", "\n").as_bytes());
+    let run = json(&["run", &path, "--json"]);
+
+    let mut operations = run["history"].as_array().unwrap().iter().rev();
+    let last = operations.find(|op| op["end"] == "answered").unwrap();
+    let [start_us, end_us] = ["invoked", "ended"].map(|key| last[key]["time_us"].as_u64().unwrap());
+    (end_us - start_us) / 1_000
+}
+
+const AT_S3: &str = "client pause 100ms near 3 timeout 1s";
+
+#[test]
+fn a_client_is_as_far_from_the_leader_as_its_server() {
+    for (lines, expected_ms) in [
+        ("link 2 <-> 3 latency 40ms", 4),
+        ("link 1 <-> 3 latency 40ms", 82),
+        ("link 3 -> 1 latency 40ms", 43),
+        ("link 1 -> 3 latency 30ms", 33),
+        ("at 2s set 1 <-> 3 latency 20ms", 42),
+        (
+            "link 1 <-> 3 latency 40ms; at 2s set 3 -> 1 latency 5ms",
+            47,
+        ),
+        ("link 1 <-> 3 latency 40ms; at 2s set 3 -> 1 loss 100%", 82),
+    ] {
+        assert_eq!(
+            latency_ms(&format!("{AT_S3}; {lines}")),
+            expected_ms,
+            "{lines}"
+        );
+    }
+}
+
+#[test]
+fn other_clients_keep_the_configured_latency() {
+    for lines in [
+        "client pause 100ms near 1",
+        "client pause 100ms",
+        "at 3s submit write x=1 near 3",
+    ] {
+        assert_eq!(
+            latency_ms(&format!("link 1 <-> 3 latency 40ms; {lines}")),
+            4,
+            "{lines}"
+        );
+    }
+}
+
+#[test]
+fn a_client_is_as_far_from_an_added_leader_as_its_server() {
+    let steps = "at 500ms set all <-> all latency 10ms; at 1s add server; at 3s transfer 4";
+    assert_eq!(latency_ms(&format!("{AT_S3}; {steps}")), 40);
+}
