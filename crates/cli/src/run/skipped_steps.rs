@@ -23,16 +23,29 @@ impl SkippedStep {
         let EventKind::Acted {
             action,
             author: Author::Scenario,
-            skipped: Some(reason),
+            skipped,
             ..
         } = &event.kind
         else {
             return None;
         };
+
+        let (undone, reason) = match skipped {
+            Some(reason) => (action.to_string(), reason.clone()),
+            // A restart can start some of its servers, and fail for the others.
+            None => {
+                let reason = event.restart_failure()?;
+                let failed = event.failed_restarts.iter().map(ToString::to_string);
+                (
+                    format!("restart {}", failed.collect::<Vec<_>>().join(" ")),
+                    reason,
+                )
+            }
+        };
         Some(SkippedStep {
             time_us: event.time.0,
             lines: lines_of(action, scenario),
-            action: action.to_string(),
+            action: undone,
             why: reason.to_string(),
         })
     }

@@ -26,6 +26,8 @@ pub enum SkipReason {
     NotPossible(FailedPrecondition),
     /// The server's disk is corrupt.
     CorruptDisk(ServerId),
+    /// The disks of several servers are corrupt.
+    CorruptDisks(Vec<ServerId>),
     /// The client has too many pending requests.
     ClientBusy,
     /// The server refused the request.

@@ -37,12 +37,24 @@ pub struct Event {
     pub effects: Vec<Effect>,
     /// The payload of the message that [`Action::Drop`] removed, if this event is such an action.
     pub dropped: Option<Box<Packet>>,
+    /// The servers that [`Action::Restart`] could not start, because their disks are corrupt. It may
+    /// have started others.
+    pub failed_restarts: Vec<ServerId>,
     /// Whether the servers run an [external](crate::external) implementation. The reasons in its
     /// notes are inferred, and hold only if it follows the paper.
     pub is_external: bool,
 }
 
 impl Event {
+    /// Returns the reason for the [`failed_restarts`](Self::failed_restarts), if there are any.
+    pub fn restart_failure(&self) -> Option<SkipReason> {
+        match self.failed_restarts[..] {
+            [] => None,
+            [id] => Some(SkipReason::CorruptDisk(id)),
+            _ => Some(SkipReason::CorruptDisks(self.failed_restarts.clone())),
+        }
+    }
+
     /// Returns the placeholder that is used before the first event.
     pub(crate) fn placeholder() -> Event {
         Event {
@@ -54,6 +66,7 @@ impl Event {
             sent: Vec::new(),
             effects: Vec::new(),
             dropped: None,
+            failed_restarts: Vec::new(),
             is_external: false,
         }
     }

@@ -267,6 +267,13 @@ impl Display for SkipReason {
                 f,
                 "S{id} cannot start, because a record on its disk fails its checksum"
             ),
+            SkipReason::CorruptDisks(ids) => {
+                for (position, &id) in ids.iter().enumerate() {
+                    let separator = if position == 0 { "" } else { "; " };
+                    write!(f, "{separator}{}", SkipReason::CorruptDisk(id))?;
+                }
+                Ok(())
+            }
             SkipReason::ClientBusy => f.write_str("too many requests are pending"),
             SkipReason::Refused(refusal) => refusal.fmt(f),
         }

@@ -256,6 +256,7 @@ impl World {
         event.sent.clear();
         event.effects.clear();
         event.dropped = None;
+        event.failed_restarts.clear();
         self.cx.appended = None;
 
         observer.on_event_started(self.cx.events, self.cx.now);

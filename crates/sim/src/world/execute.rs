@@ -83,7 +83,7 @@ impl World {
 
             Action::Cut { in_flight, .. } => self.cut(groups, *in_flight),
             Action::Restore { .. } => self.network.for_each_link(groups, Link::restore),
-            Action::SetLink { change, .. } => self.network.change_links(groups, *change),
+            Action::SetLink { change, .. } => self.network.change_links(&self.cx, groups, *change),
             Action::Partition(_, in_flight) => self.partition(groups, *in_flight),
             Action::Heal => {
                 let has_healed = self.network.heal_links(&self.cx);
@@ -208,13 +208,17 @@ impl World {
         observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
         let has_restarted = self.for_each_host(servers, observer, |host| host.restart());
-        if has_restarted {
-            return Ok(());
-        }
 
-        let is_corrupt = |&&id: &&ServerId| self.hosts[host_index(id)].disk.is_corrupt();
-        match servers.iter().find(is_corrupt) {
-            Some(&id) => Err(SkipReason::CorruptDisk(id)),
+        let mut failed = servers.to_vec();
+        failed.retain(|&id| {
+            let host = &self.hosts[host_index(id)];
+            !host.up && host.disk.is_corrupt()
+        });
+        self.cx.event.failed_restarts = failed;
+
+        match self.cx.event.restart_failure() {
+            _ if has_restarted => Ok(()),
+            Some(reason) => Err(reason),
             None => Err(SkipReason::NothingToDo),
         }
     }

@@ -303,6 +303,7 @@ action-skipped = Skipped “{ $action }”: { $reason }.
     .section = { "" }
 action-crash = Crash { $servers }: volatile state and unfinished disk writes are lost.
 action-restart = Restart { $servers } from the state on disk.
+action-restart-partly = Restart { $servers } from the state on disk. { $reason }.
 action-pause = Pause { $servers }: processing stops, but no state is lost.
 action-resume = Resume { $servers }: overdue events are processed now.
 action-time-out = Force an election timeout on { $servers }.

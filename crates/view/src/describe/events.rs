@@ -7,7 +7,6 @@ use raftworks_sim::{
     LossReason, Message, MessageId, MessageKind, Note, Packet, ResponseBody, ServerId,
 };
 
-use super::Sentence;
 use super::actions::action_sentence;
 use super::decisions::{entry_range, log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
@@ -15,6 +14,7 @@ use super::names::{command, message_name, read_of, value_or_nothing};
 use super::outcomes::{common_fault_sentence, two_way_cut};
 use super::participants::{address, client_name, subject};
 use super::sentence::sentence;
+use super::{Sentence, servers};
 use crate::t;
 
 /// Returns the sentence shown before the first event.
@@ -104,6 +104,11 @@ pub fn event_sentence(event: &Event) -> Sentence {
             sentence!("action-from-outside", text)
         }
         EventKind::Acted {
+            groups,
+            skipped: None,
+            ..
+        } if !event.failed_restarts.is_empty() => partial_restart_sentence(event, &groups[0]),
+        EventKind::Acted {
             action,
             groups,
             skipped,
@@ -113,6 +118,15 @@ pub fn event_sentence(event: &Event) -> Sentence {
             _ => action_sentence(action, groups, skipped.as_ref()),
         },
     }
+}
+
+/// Describes a restart of `targets` that left some of them down.
+fn partial_restart_sentence(event: &Event, targets: &[ServerId]) -> Sentence {
+    let mut started = targets.to_vec();
+    started.retain(|id| !event.failed_restarts.contains(id));
+    let reason = event.restart_failure().expect("a restart has failed");
+    let text = t!("action-restart-partly", servers = servers(&started), reason);
+    sentence!("action-from-outside", text)
 }
 
 /// Describes the event that led from `before` to `after`, for a list of events from different
