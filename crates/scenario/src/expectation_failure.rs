@@ -4,6 +4,7 @@ use std::fmt;
 
 use raftworks_check::Violation;
 use raftworks_core::{Index, Position, ServerId, Term, Time};
+use raftworks_sim::ClientId;
 use raftworks_sim::notation::DisplayTime;
 
 /// The point at which an expectation failed, and the cluster's state at that point.
@@ -34,6 +35,12 @@ pub enum ActualState {
     Violations(Vec<Violation>),
     /// The number of times the counted event occurred.
     EventCount(u32),
+    /// The logs agreed only because no entry had committed.
+    NothingCommitted,
+    /// The logs agreed, but this server was still being added.
+    Joining(ServerId),
+    /// The logs agreed, but a step's request from this client was still pending.
+    PendingRequest(ClientId),
 }
 
 /// The part of a server's actual state that is relevant to a failed expectation.
@@ -102,6 +109,11 @@ impl fmt::Display for ActualState {
             }
             ActualState::EventCount(1) => f.write_str("it happened once"),
             ActualState::EventCount(count) => write!(f, "it happened {count} times"),
+            ActualState::NothingCommitted => f.write_str("no entry has committed"),
+            ActualState::Joining(server) => write!(f, "S{server} is still being added"),
+            ActualState::PendingRequest(client) => {
+                write!(f, "a request of client {} is still pending", client.0)
+            }
         }
     }
 }

@@ -2,6 +2,7 @@
 
 mod causes;
 mod chapters;
+mod convergence;
 mod document;
 mod editor_support;
 mod error_messages;

@@ -20,7 +20,7 @@ fn verdict(expectation: &str, until: Option<Time>) -> ExpectationResult {
 }
 
 /// Runs the scenario `text` and returns the result of its last expectation.
-fn verdict_in(text: &str, until: Option<Time>) -> ExpectationResult {
+pub(crate) fn verdict_in(text: &str, until: Option<Time>) -> ExpectationResult {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     let until = until.unwrap_or(scenario.until);
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);

@@ -2,7 +2,7 @@
 //!
 //! The cluster changes only at events, so inspecting it after each one covers the whole run. The
 //! checker decides each expectation as early as possible and records the actual state when one
-//! fails. An expectation also fails if the run stops before its result is known.
+//! fails. An expectation is undecided if the run stops before its result is known.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -22,6 +22,7 @@
 //! ```
 
 mod actual_state;
+mod convergence;
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -66,6 +67,8 @@ pub struct ExpectationChecker {
     decisions: Vec<Option<Decision>>,
     /// Occurrences so far of the event that each expectation counts.
     counts: Vec<u32>,
+    /// For each `converged by`, the first time since the last action at which it held.
+    converged_at: Vec<Option<Time>>,
     /// The number of `None`s in `decisions`.
     undecided: usize,
 }
@@ -85,6 +88,7 @@ impl ExpectationChecker {
         ExpectationChecker {
             decisions: vec![None; undecided],
             counts: vec![0; undecided],
+            converged_at: vec![None; undecided],
             undecided,
             scenario,
         }
@@ -100,14 +104,20 @@ impl ExpectationChecker {
         let now = world.now();
         let next_event = world.next_time();
         let scenario = Arc::clone(&self.scenario);
-        let states = self.decisions.iter_mut().zip(&mut self.counts);
-        for (expectation, (decision, count)) in scenario.expectations.iter().zip(states) {
-            if decision.is_none() {
-                *count += count_in_latest_event(expectation, world);
-                *decision = decide(expectation, world, *count, now, next_event);
-                if decision.is_some() {
-                    self.undecided -= 1;
+        for (index, expectation) in scenario.expectations.iter().enumerate() {
+            if self.decisions[index].is_some() {
+                continue;
+            }
+
+            self.counts[index] += count_in_latest_event(expectation, world);
+            self.decisions[index] = match (&expectation.condition, expectation.timing) {
+                (Condition::Converged, TimeConstraint::By(deadline)) => {
+                    convergence::decide(world, deadline, &mut self.converged_at[index])
                 }
+                _ => decide(expectation, world, self.counts[index], now, next_event),
+            };
+            if self.decisions[index].is_some() {
+                self.undecided -= 1;
             }
         }
     }
