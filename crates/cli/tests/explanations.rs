@@ -464,20 +464,53 @@ fn headline_counts_the_requests_that_were_given_up() {
     );
 }
 
+#[test]
+fn the_longest_wait_has_its_time_its_client_and_the_faults_of_that_time() {
+    let scenario = "servers 3; until 6s; client pause 100ms; client near 2 pause 100ms; \
+                    at 10ms timeout 1; at 1s cut 2 -> 1; at 4s heal";
+    let wait = &explain_json(scenario)["explanation"]["requests"]["longest_wait"];
+    let [start_us, end_us] = ["start_us", "end_us"].map(|key| wait[key].as_u64().unwrap());
+    assert!(
+        (900_000..1_200_000).contains(&start_us) && end_us > 4_000_000,
+        "{wait}"
+    );
+    assert_eq!(wait["client"], 2);
+
+    let fault = wait["conditions"][0]["faults"][0].as_str().unwrap();
+    assert_says(fault, &["S2", "S1"]);
+    let period = format!(
+        "Longest wait\n  1.{:03} s to 4.",
+        start_us % 1_000_000 / 1_000
+    );
+    assert_says(
+        &explain(scenario),
+        &[ALWAYS_WORKING, &period, " s, client 2:", fault],
+    );
+
+    let pending = explain("servers 3; until 3s; at 1s crash all; at 2s write x=1");
+    assert_says(
+        &pending,
+        &["Longest wait\n  2.000 s to the end, client 0: "],
+    );
+}
+
 mod slow {
     use super::*;
 
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
-    fn long_run_says_which_requests_it_covers() {
+    fn a_long_run_keeps_its_early_longest_wait() {
         let output = explain(
             "servers 3; until 240s; client every 2ms outstanding 64; at 1ms campaign 1; \
              at 2s disk all latency 3s; at 2100ms disk all latency 1ms",
         );
         assert_says(
             &output,
-            &["The longest wait of the last 68", "  The last 68"],
+            &[
+                "The longest wait of a request was 3.",
+                "Longest wait\n  2.0",
+                "Requests: 118",
+            ],
         );
-        assert!(!output.contains("Requests:"), "{output}");
     }
 }

@@ -135,12 +135,16 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         skipped: &result.skipped,
         waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
-        history: world
-            .history()
-            .records()
-            .map(OperationReport::from)
-            .collect(),
+        history: operations(result),
         explanation: result.explanation.as_ref(),
         implementation: result.program.as_ref().map(ProgramResult::to_json),
     }
+}
+
+/// Returns every operation of the run, in order of invocation.
+fn operations(result: &RunResult) -> Vec<OperationReport> {
+    let retained = result.run.world().history().records();
+    let mut records: Vec<_> = result.evicted_operations.iter().chain(retained).collect();
+    records.sort_by_key(|record| record.number);
+    records.into_iter().map(OperationReport::from).collect()
 }

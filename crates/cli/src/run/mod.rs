@@ -24,6 +24,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_fuzz::Verdict;
 use raftworks_fuzz::external::reveal_lost_command;
@@ -193,6 +194,8 @@ struct Observers<'a> {
     history: Option<RunHistory>,
     recovery: RecoveryMonitor,
     skipped: Vec<SkippedStep>,
+    /// The operations that the run's history has evicted. Present only with `--json`.
+    evicted_operations: Option<Vec<OperationRecord>>,
     log: Option<EventLog<'a>>,
 }
 
@@ -221,6 +224,7 @@ impl<'a> Observers<'a> {
             history,
             recovery: RecoveryMonitor::default(),
             skipped: Vec::new(),
+            evicted_operations: arguments.json.then(Vec::new),
             log,
         })
     }
@@ -231,6 +235,9 @@ impl<'a> Observers<'a> {
             program.observe(world);
         }
         self.checker.observe(world);
+        if let Some(operations) = &mut self.evicted_operations {
+            operations.extend(world.history().just_evicted().cloned());
+        }
         if let Some(history) = &mut self.history {
             history.observe(world);
         }
@@ -278,6 +285,7 @@ impl<'a> Observers<'a> {
             until,
             expectations,
             skipped: self.skipped,
+            evicted_operations: self.evicted_operations.unwrap_or_default(),
             explanation,
             crdt,
             recovery: self.recovery,

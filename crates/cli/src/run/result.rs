@@ -1,5 +1,6 @@
 //! The result of `raftworks run`, and the verdict that follows from it.
 
+use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_labs::crdt::comparison::CrdtComparison;
@@ -18,6 +19,8 @@ pub(crate) struct RunResult {
     pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
+    /// With `--json`, the operations that are no longer in the run's history.
+    pub(crate) evicted_operations: Vec<OperationRecord>,
     /// The report for `--explain`.
     pub(crate) explanation: Option<Explanation>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.

@@ -1,9 +1,9 @@
 //! Measures how much an action, such as crashing a server, disrupts the cluster: how long it had
 //! no working leader, and how long requests waited.
 
-use raftworks_check::History;
 use raftworks_check::downtime::{Downtime, Outage};
-use raftworks_sim::{Event, Time};
+use raftworks_check::{History, OperationRecord};
+use raftworks_sim::{ClientId, Event, Time};
 
 use super::replicas::ReplicaComparison;
 use crate::ScenarioWorld;
@@ -59,8 +59,12 @@ pub struct RequestSummary {
 }
 
 /// The time from the start of a request until its client had a response or gave up.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Wait {
+    /// The client that waited.
+    pub client: ClientId,
+    /// The time at which it first sent the request.
+    pub start: Time,
     /// The length in microseconds.
     pub length_us: u64,
     /// Whether the request is still pending, or the history may have evicted a longer wait.
@@ -76,22 +80,40 @@ impl RequestSummary {
             ..RequestSummary::default()
         };
         for record in history.records() {
-            let ended = record.ended();
-            match ended {
-                Some(ended) if ended.event < first_event => continue,
-                Some(_) if record.returned().is_some() => summary.answered += 1,
-                Some(_) => summary.abandoned += 1,
-                None => summary.pending += 1,
+            if record.ended().is_none_or(|end| end.event >= first_event) {
+                summary.add(record, now);
             }
+        }
 
-            let end = ended.map_or(now, |ended| ended.time);
-            let wait = Wait {
-                length_us: end.0.saturating_sub(record.invoked.time.0),
-                is_lower_bound: ended.is_none() || history.evicted() > 0,
-            };
-            summary.longest_wait = summary.longest_wait.max(Some(wait));
+        if let Some(wait) = &mut summary.longest_wait {
+            wait.is_lower_bound |= summary.evicted > 0;
         }
         summary
+    }
+
+    /// Counts one more request. If it is pending, it has waited until `now`.
+    pub fn add(&mut self, record: &OperationRecord, now: Time) {
+        let ended = record.ended();
+        match ended {
+            Some(_) if record.returned().is_some() => self.answered += 1,
+            Some(_) => self.abandoned += 1,
+            None => self.pending += 1,
+        }
+
+        let start = record.invoked.time;
+        let wait = Wait {
+            client: record.client,
+            start,
+            length_us: ended.map_or(now, |end| end.time).0.saturating_sub(start.0),
+            is_lower_bound: ended.is_none(),
+        };
+        let rank = |wait: Wait| (wait.length_us, wait.is_lower_bound);
+        if self
+            .longest_wait
+            .is_none_or(|other| rank(wait) > rank(other))
+        {
+            self.longest_wait = Some(wait);
+        }
     }
 }
 

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_check::downtime::Outage;
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::action_impact::RequestSummary;
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
 use raftworks_sim::{Index, Note, Role, ServerId, StepDownReason, Term, Time};
 
@@ -25,6 +26,8 @@ pub struct RunHistory {
     pub snapshots: Vec<InstalledSnapshot>,
     /// The conditions after each change, in order.
     conditions: Vec<Conditions>,
+    /// The requests that the run's own history no longer has.
+    evicted_requests: RequestSummary,
     /// The cluster's shortest election timeout.
     election_timeout_us: u64,
     /// The position in `tenures` of each current leader.
@@ -113,6 +116,19 @@ impl RunHistory {
         self.observe_elections(world);
         self.observe_leaders(world);
         self.observe_snapshots(world);
+        for record in world.history().just_evicted() {
+            self.evicted_requests.add(record, world.now());
+        }
+    }
+
+    /// Sums up all requests of the run, which has reached `world`. Pending ones have waited until
+    /// `end`.
+    pub fn requests(&self, world: &ScenarioWorld, end: Time) -> RequestSummary {
+        let mut requests = self.evicted_requests;
+        for record in world.history().records() {
+            requests.add(record, end);
+        }
+        requests
     }
 
     /// Returns the conditions at the start of `outage`, after each change of the faults, and whenever

@@ -1,5 +1,5 @@
 //! `raftworks run --explain`: reports the outages of a run with the faults that were active then,
-//! the longest wait of a request, its leaders, elections and snapshot transfers, the state at its
+//! its longest wait likewise, its leaders, elections and snapshot transfers, the state at its
 //! end, and its violations.
 //!
 //! The types here are the JSON form, which `docs/json.md` documents. `text` prints them.
@@ -9,7 +9,9 @@ mod text;
 use std::sync::Arc;
 
 use raftworks_check::downtime::{Downtime, Outage};
-use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, RequestSummary};
+use raftworks_scenario::analysis::action_impact::{
+    ImpactReport, ReportStart, RequestSummary, Wait,
+};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
 use raftworks_view::explain::action_report::replicas_text;
@@ -27,7 +29,7 @@ pub(crate) struct Explanation {
     headline: String,
     /// The time without a working leader. `None` if a program does not report who leads.
     downtime_us: Option<u64>,
-    outages: Vec<OutageReport>,
+    outages: Vec<PeriodReport>,
     leaders: Vec<LeaderReport>,
     elections: Vec<ElectionsReport>,
     snapshots: Vec<SnapshotReport>,
@@ -42,10 +44,11 @@ pub(crate) struct Explanation {
     steps: Vec<Step>,
 }
 
+/// An outage or a wait, with the faults of that time.
 #[derive(Serialize)]
-struct OutageReport {
+struct PeriodReport {
     start_us: u64,
-    /// `None` if the outage lasted until the end of the run.
+    /// `None` if the period lasted until the end of the run.
     end_us: Option<u64>,
     duration_us: u64,
     conditions: Vec<ConditionsReport>,
@@ -95,6 +98,14 @@ struct Requests {
     /// Number of older requests that the other fields do not cover.
     evicted: u64,
     longest_wait_us: Option<u64>,
+    longest_wait: Option<WaitReport>,
+}
+
+#[derive(Serialize)]
+struct WaitReport {
+    client: u32,
+    #[serde(flatten)]
+    period: PeriodReport,
 }
 
 #[derive(Serialize)]
@@ -122,18 +133,19 @@ impl Explanation {
             .is_none_or(|program| program.reports_log);
 
         let (downtime_us, outages, mut headline) = if Downtime::is_measurable(world) {
-            let outages: Vec<OutageReport> = impact
+            let outages: Vec<PeriodReport> = impact
                 .outages
                 .iter()
-                .map(|&outage| OutageReport::new(history, outage, impact.until))
+                .map(|&outage| PeriodReport::new(history, outage, impact.until))
                 .collect();
             let headline = text::headline(&outages);
             (Some(impact.downtime_us()), outages, headline)
         } else {
             (None, Vec::new(), text::NOT_MEASURED.to_owned())
         };
-        let requests = Requests::from(impact.requests);
-        if let Some(wait) = impact.requests.longest_wait {
+        let summary = history.requests(world, end);
+        let requests = Requests::new(history, summary, end);
+        if let Some(wait) = summary.longest_wait {
             headline.push(' ');
             headline.push_str(&text::requests_headline(&requests, wait));
         }
@@ -235,10 +247,10 @@ fn status(world: &ScenarioWorld) -> String {
     i18n::join(claims.iter().map(Claim::text), " ")
 }
 
-impl OutageReport {
-    fn new(history: &RunHistory, outage: Outage, now: Time) -> OutageReport {
+impl PeriodReport {
+    fn new(history: &RunHistory, outage: Outage, now: Time) -> PeriodReport {
         let conditions = history.conditions_during(outage);
-        OutageReport {
+        PeriodReport {
             start_us: outage.start.0,
             end_us: outage.end.map(|end| end.0),
             duration_us: outage.length_us(now),
@@ -258,19 +270,29 @@ impl From<&Conditions> for ConditionsReport {
 }
 
 impl Requests {
-    fn retained(&self) -> usize {
-        self.answered + self.abandoned + self.pending
-    }
-}
-
-impl From<RequestSummary> for Requests {
-    fn from(requests: RequestSummary) -> Requests {
+    fn new(history: &RunHistory, requests: RequestSummary, now: Time) -> Requests {
+        let wait = requests.longest_wait;
         Requests {
             answered: requests.answered,
             abandoned: requests.abandoned,
             pending: requests.pending,
             evicted: requests.evicted,
-            longest_wait_us: requests.longest_wait.map(|wait| wait.length_us),
+            longest_wait_us: wait.map(|wait| wait.length_us),
+            longest_wait: wait.map(|wait| WaitReport::new(history, wait, now)),
+        }
+    }
+}
+
+impl WaitReport {
+    fn new(history: &RunHistory, wait: Wait, now: Time) -> WaitReport {
+        let period = Outage {
+            start: wait.start,
+            end: (!wait.is_lower_bound).then(|| wait.start.after_us(wait.length_us)),
+            is_failover: false,
+        };
+        WaitReport {
+            client: wait.client.0,
+            period: PeriodReport::new(history, period, now),
         }
     }
 }

@@ -9,7 +9,7 @@ use raftworks_view::explain::action_report::wait_text;
 use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd, describe_step_down};
 use raftworks_view::i18n::{duration, time};
 
-use super::{ConditionsReport, Explanation, OutageReport, Requests, SnapshotReport};
+use super::{ConditionsReport, Explanation, PeriodReport, Requests, SnapshotReport};
 use crate::output::counted;
 
 /// The headline for a program whose downtime is unknown.
@@ -22,7 +22,7 @@ const KEPT_LINES: usize = 6;
 const WHOLE_MILLISECONDS_FROM_US: u64 = 10_000;
 
 /// Sums up the outages. Every run has one before its first commit, so that one is stated apart.
-pub(super) fn headline(outages: &[OutageReport]) -> String {
+pub(super) fn headline(outages: &[PeriodReport]) -> String {
     let (startup_us, later) = match outages {
         [first, later @ ..] if first.start_us == 0 => (printed_length_us(first), later),
         all => (0, all),
@@ -52,19 +52,8 @@ pub(super) fn headline(outages: &[OutageReport]) -> String {
 /// States the longest wait and the number of requests given up, whose waits can be short.
 pub(super) fn requests_headline(requests: &Requests, longest_wait: Wait) -> String {
     let wait = wait_text(longest_wait);
-    let (scope, abandoned) = if requests.evicted == 0 {
-        (
-            "a request".to_owned(),
-            counted(requests.abandoned, "request"),
-        )
-    } else {
-        (
-            format!("the last {} requests", requests.retained()),
-            format!("{} of them", requests.abandoned),
-        )
-    };
-
-    let sentence = format!("The longest wait of {scope} was {wait}.");
+    let abandoned = counted(requests.abandoned, "request");
+    let sentence = format!("The longest wait of a request was {wait}.");
     match requests.abandoned {
         0 => sentence,
         1 => format!("{sentence} {abandoned} was given up."),
@@ -113,6 +102,7 @@ impl fmt::Display for Explanation {
                 "Periods without a working leader",
                 self.outages.iter().flat_map(outage_lines).collect(),
             ),
+            ("Longest wait", self.wait_lines()),
             ("Leaders and elections", self.leader_lines()),
             (
                 "Snapshot transfers",
@@ -132,6 +122,13 @@ impl fmt::Display for Explanation {
 }
 
 impl Explanation {
+    fn wait_lines(&self) -> Vec<String> {
+        match &self.requests.longest_wait {
+            Some(wait) => period_lines(&wait.period, &format!(", client {}", wait.client)),
+            None => Vec::new(),
+        }
+    }
+
     fn leader_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         let mut elections = self.elections.iter().peekable();
@@ -161,13 +158,7 @@ impl Explanation {
                 counts.push(format!("{count} {outcome}"));
             }
         }
-        if self.requests.evicted > 0 {
-            let retained = self.requests.retained();
-            lines.push(format!(
-                "The last {retained} requests: {}.",
-                counts.join(", ")
-            ));
-        } else if !counts.is_empty() {
+        if !counts.is_empty() {
             lines.push(format!("Requests: {}.", counts.join(", ")));
         }
         lines
@@ -198,17 +189,24 @@ fn snapshot_line(snapshot: &SnapshotReport) -> String {
     )
 }
 
-fn outage_lines(outage: &OutageReport) -> Vec<String> {
-    let start = time(outage.start_us);
+fn outage_lines(outage: &PeriodReport) -> Vec<String> {
     let length = duration(printed_length_us(outage));
-    let period = match outage.end_us {
-        Some(end_us) => format!("{start} to {} ({length})", time(end_us)),
-        None => format!("{start} to the end ({length} so far)"),
+    let so_far = if outage.end_us.is_none() {
+        " so far"
+    } else {
+        ""
     };
+    period_lines(outage, &format!(" ({length}{so_far})"))
+}
+
+/// Returns the limits of a period, followed by `label` and the faults of that time.
+fn period_lines(report: &PeriodReport, label: &str) -> Vec<String> {
+    let end = report.end_us.map_or("the end".to_owned(), time);
+    let period = format!("{} to {end}{label}", time(report.start_us));
 
     // Not everything that can be wrong is a listed fault, so never say that there is none.
     let mut changes = Vec::new();
-    for conditions in &outage.conditions {
+    for conditions in &report.conditions {
         let text = sentences(conditions);
         if !text.is_empty() {
             changes.push(timed(conditions.time_us, &text));
@@ -221,7 +219,7 @@ fn outage_lines(outage: &OutageReport) -> Vec<String> {
     if changes.is_empty() {
         return vec![period];
     }
-    if let [unchanged] = &outage.conditions[..] {
+    if let [unchanged] = &report.conditions[..] {
         return vec![format!("{period}: {}", sentences(unchanged))];
     }
 
@@ -232,7 +230,7 @@ fn outage_lines(outage: &OutageReport) -> Vec<String> {
 
 /// Returns the difference between the printed limits of `outage`, which are whole milliseconds, so
 /// that the numbers add up. An outage that is too short for that precision keeps its exact length.
-fn printed_length_us(outage: &OutageReport) -> u64 {
+fn printed_length_us(outage: &PeriodReport) -> u64 {
     if outage.duration_us < WHOLE_MILLISECONDS_FROM_US {
         return outage.duration_us;
     }
