@@ -29,7 +29,7 @@ impl Wording for LabWording {
             Unchecked::NoSavedVote => {
                 format!("{reason} If votedFor was not read, add `--field vote=NAME`.")
             }
-            Unchecked::NoVote | Unchecked::NotExercised => format!(
+            Unchecked::NoVote | Unchecked::NoMatchIndex | Unchecked::NotExercised => format!(
                 "{reason} If the first lines of the output list a field that was not read, name it \
                  with `--field`."
             ),

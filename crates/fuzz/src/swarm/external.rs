@@ -32,6 +32,9 @@ const MAX_CHAOS_US: u64 = 4_000_000;
 /// The time without faults before the last requests, in microseconds.
 const QUIET_US: u64 = 1_500_000;
 
+/// The time that a healed cluster is given to elect a leader, in microseconds.
+const ELECTION_US: u64 = 400_000;
+
 /// Event limit for one run. It bounds the cost of an implementation that amplifies duplicates.
 const MAX_EVENTS: u64 = 300_000;
 
@@ -255,7 +258,7 @@ fn choose_members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) 
 ///
 /// It heals the cluster and, unless the implementation has only elections, sends a write. In
 /// between, it may crash a minority permanently, because a spare server can hide that the others
-/// are stuck. Some runs end with requests to a cluster that has long been healthy, which must
+/// are stuck, and ask the leader to transfer its leadership to one of them. Some runs end with requests to a cluster that has long been healthy, which must
 /// answer each of them.
 fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
     let voters = world.resolve(&Selector::Voters);
@@ -263,13 +266,15 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     let mut time = start;
     world.append_step(time, Action::SettleAll);
 
+    let mut crashed = None;
     if tolerated > 0 && rng.percent(60) {
         let lost = choose_servers(rng, voters, tolerated);
 
         // Sometimes crash the leader instead, at once or after it has had time to be elected.
         let (target, delay_us) = if rng.percent(30) {
-            (Selector::Leader, rng.choose([0, 400_000]))
+            (Selector::Leader, rng.choose([0, ELECTION_US]))
         } else {
+            crashed = lost.first().copied();
             (select(&lost), 0)
         };
         time = time.after_us(delay_us);
@@ -280,10 +285,22 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     if capabilities.is_some_and(|capabilities| capabilities.elections_only) {
         return time;
     }
+
+    // A leader must give up a transfer that cannot finish, or it would refuse all writes.
+    let is_probed = rng.percent(15);
+    if let Some(server) = crashed
+        && capabilities.is_some_and(|capabilities| capabilities.transfers)
+        && rng.percent(70)
+    {
+        time = time.after_us(ELECTION_US);
+        let to = Selector::Server(server);
+        world.append_step(time, Action::Transfer { to, by: None });
+    }
+
     world.append_step(time, Action::Abandon(ClientId::USER));
     world.append_step(time, recovery_write("last"));
 
-    if rng.percent(15) {
+    if is_probed {
         let read = Action::Read {
             key: RECOVERY_KEY.to_owned(),
             mode: ReadMode::Index,

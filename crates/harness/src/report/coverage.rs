@@ -280,6 +280,7 @@ impl Report {
             Check::Safety(Property::VoteDurable) => Unchecked::NoSavedVote,
             Check::Safety(Property::ReadRules) => Unchecked::NoReadWithoutLease,
             Check::Safety(_) if self.capabilities.elections_only => Unchecked::ElectionsOnly,
+            Check::Safety(Property::AckTruthful) => Unchecked::NoMatchIndex,
             _ => Unchecked::NotExercised,
         }
     }

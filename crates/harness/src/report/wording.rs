@@ -20,6 +20,8 @@ pub enum Unchecked {
     NoVote,
     /// No status had a vote.
     NoSavedVote,
+    /// No message was described as an acknowledgment of an entry.
+    NoMatchIndex,
     /// No read was answered outside the log with leases off.
     NoReadWithoutLease,
     /// Reads are declared, but none was answered.
@@ -66,6 +68,7 @@ impl fmt::Display for Unchecked {
             Unchecked::RecoveryWaived => "Recovery was waived, for the reasons below.",
             Unchecked::NoVote => "No granted vote was seen.",
             Unchecked::NoSavedVote => "No vote was seen to be saved.",
+            Unchecked::NoMatchIndex => "No reply was seen to acknowledge an entry.",
             Unchecked::NoReadWithoutLease => {
                 "No read was answered outside the log with leases off."
             }
@@ -97,6 +100,9 @@ impl Wording for AdapterWording {
             }
             Unchecked::NoVote => "Describe each one as a `RequestVoteReply`.",
             Unchecked::NoSavedVote => "The status must include `voted_for`.",
+            Unchecked::NoMatchIndex => {
+                "Describe each successful `AppendEntriesReply` with its `match_index`."
+            }
             Unchecked::UnusedReads | Unchecked::UnusedSnapshots | Unchecked::UnusedMembership => {
                 "Implement that, or remove the capability."
             }
