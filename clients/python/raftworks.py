@@ -4,7 +4,8 @@ Subclass Node, pass the class to serve(), and run `raftworks fuzz -- python3 my_
 See "Process protocol" in the Raftworks book for the meaning of each input and output.
 """
 
-import inspect
+import ast
+import importlib.machinery
 import json
 import os
 import random
@@ -162,12 +163,11 @@ def describe_exception(error):
 def serve(node_class, name, version=None):
     """Runs nodes of node_class until standard input ends.
 
-    Raftworks merges only results of the same version. It defaults to a checksum of the file that
-    defines the class.
+    Raftworks merges only results of the same version. It defaults to a checksum of the program's
+    modules.
     """
     if version is None:
-        with open(inspect.getfile(node_class), encoding="utf-8") as source:
-            version = f"{zlib.crc32(source.read().encode()):08x}"
+        version = _checksum_modules(node_class)
     hello = {"protocol": PROTOCOL, "name": name, "version": version}
 
     replies = sys.stdout
@@ -198,3 +198,87 @@ def _handle(line, nodes, node_class, hello):
     if kind == "start":
         nodes[line["node"]] = node_class()
     return nodes[line["node"]]._step(line)
+
+
+def _checksum_modules(node_class: type) -> str:
+    """Returns a checksum of the program's own modules, and of the installed ones that they import.
+
+    It includes a module that only a function imports, which is not loaded yet. It leaves out the
+    installed modules that Python loads by itself, because those differ between machines.
+    """
+    loaded = {name: _file_of(module) for name, module in list(sys.modules.items())}
+    pending = [name for name, path in loaded.items() if path and _is_own(path)]
+    pending = [name for name in pending if name not in ("sitecustomize", "usercustomize")]
+    pending += ["__main__", node_class.__module__]
+
+    files: dict[str, str] = {}
+    seen = set()
+    while pending:
+        name = pending.pop()
+        if name in seen:
+            continue
+        seen.add(name)
+
+        path = loaded.get(name) or _find_file(name)
+        if not path or not (_is_own(path) or _is_installed(path)):
+            continue
+        files[name] = path
+        if _is_installed(path):
+            package = name.split(".")[0]
+            pending += [other for other in loaded if other.split(".")[0] == package]
+        elif path.endswith(".py"):
+            pending += _imports(name, path)
+
+    checksum = 0
+    for name in sorted(files):
+        with open(files[name], "rb") as file:
+            checksum = zlib.crc32(file.read().replace(b"\r\n", b"\n") + b"\0", checksum)
+    return f"{checksum:08x}"
+
+
+def _file_of(module: types.ModuleType) -> "str | None":
+    path = getattr(module, "__file__", None)
+    return path if isinstance(path, str) and os.path.isfile(path) else None
+
+
+def _is_installed(path: str) -> bool:
+    return not {"site-packages", "dist-packages"}.isdisjoint(path.split(os.sep))
+
+
+def _is_own(path: str) -> bool:
+    # Windows keeps the standard library's extension modules beside its folder.
+    standard = (os.path.dirname(os.__file__), os.path.join(sys.base_prefix, "DLLs"))
+    is_standard = path.startswith(tuple(folder + os.sep for folder in standard))
+    return not is_standard and not _is_installed(path)
+
+
+def _find_file(name: str) -> "str | None":
+    """Returns the file of the module with this name, without running it or its packages."""
+    package, *submodules = name.split(".")
+    spec = importlib.machinery.PathFinder.find_spec(package)
+    for submodule in submodules:
+        if spec is None or spec.submodule_search_locations is None:
+            return None
+        folders = list(spec.submodule_search_locations)
+        spec = importlib.machinery.PathFinder.find_spec(submodule, folders)
+    return spec.origin if spec and spec.origin and os.path.isfile(spec.origin) else None
+
+
+def _imports(name: str, path: str) -> "list[str]":
+    """Returns each name in a module's import statements that may be a module or its package."""
+    with open(path, "rb") as file:
+        try:
+            tree = ast.parse(file.read())
+        except SyntaxError:
+            return []  # The program reports this itself, if it ever imports the module.
+
+    targets = []
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            targets += [alias.name.split(".") for alias in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            own = name.split(".") + ["__init__"] * path.endswith("__init__.py")
+            base = own[: -node.level] if node.level else []
+            base += node.module.split(".") if node.module else []
+            targets += [base + [alias.name] for alias in node.names]
+    return [".".join(parts[:end]) for parts in targets for end in range(1, len(parts) + 1)]

@@ -1,5 +1,7 @@
 //! Files in which every test runs a Raft implementation in Python.
 
 mod agreement;
+mod optional_features;
 mod program;
 mod variants;
+mod version;
