@@ -71,6 +71,7 @@ jobs:
           node-version: 22
       - uses: actions/configure-pages@v5
         id: pages
+      # Add --with-findings only after the steps in RELEASING.md.
       - run: cargo xtask site --base-url "$BASE_URL"
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}/

@@ -59,7 +59,7 @@ enum Command {
     /// Write the short addresses; Trunk runs this after each build
     #[command(hide = true)]
     StaticPages,
-    /// Replace the book's page of findings; mdBook runs this for `site --without-findings`
+    /// Replace the book's page of findings; mdBook runs this, except for `site --with-findings`
     #[command(hide = true)]
     WithholdFindings {
         /// mdBook first passes `supports RENDERER`, and takes success for a yes

@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::build::bundles;
-use crate::build::site::{self, BookOptions};
+use crate::build::site::{self, BookOptions, Findings};
 use crate::install::tools;
 use crate::process::{command, copy_folder, files_in, format_command, run as run_command};
 use crate::workspace::target;
@@ -92,7 +92,7 @@ fn restore_book(book: &Path, served_book: &Path) {
 pub(crate) fn build() -> TaskResult {
     bundles::build()?;
     run_command(&mut trunk("build")?)?;
-    site::book(&site_folder().join("book"), &BookOptions::default())
+    site::book(&site_folder().join("book"), &book_options(None))
 }
 
 /// Installs the build tools, and returns a Trunk command for the development build.
@@ -133,6 +133,14 @@ fn start_server(serve: &mut Command, port: u16) -> TaskResult<Child> {
     Ok(trunk)
 }
 
+/// Returns the options of a book that only this machine sees, and that may therefore be complete.
+fn book_options(base_url: Option<&str>) -> BookOptions<'_> {
+    BookOptions {
+        base_url,
+        findings: Findings::Published,
+    }
+}
+
 /// Builds the book while placeholders are served from `served_book`. Returns the book's folder, or
 /// `None` after a failure, which does not affect the playground.
 fn build_book(served_book: &Path, url: &str) -> Option<PathBuf> {
@@ -142,11 +150,7 @@ fn build_book(served_book: &Path, url: &str) -> Option<PathBuf> {
     }
 
     let folder = target("serve-book");
-    let options = BookOptions {
-        base_url: Some(url),
-        ..BookOptions::default()
-    };
-    let outcome = site::book(&folder, &options);
+    let outcome = site::book(&folder, &book_options(Some(url)));
     let _ = std::fs::remove_dir_all(served_book);
 
     if let Err(error) = outcome {

@@ -37,21 +37,29 @@ pub(crate) struct SiteArguments {
     /// Reuse the playground that is already in dist/
     #[arg(long)]
     keep_page: bool,
-    /// Leave out the bugs in other libraries that we have not reported yet
+    /// Include the bugs that we found in other libraries; report them first (see RELEASING.md)
     #[arg(long)]
-    without_findings: bool,
+    with_findings: bool,
+}
+
+impl SiteArguments {
+    fn findings(&self) -> Findings {
+        if self.with_findings {
+            Findings::Published
+        } else {
+            Findings::Withheld
+        }
+    }
 }
 
 /// Whether the book lists the bugs that we found in other libraries.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Findings {
-    #[default]
     Published,
     Withheld,
 }
 
 /// Options for building the book.
-#[derive(Default)]
 pub(crate) struct BookOptions<'a> {
     /// The address of the site, for snippets and links.
     pub(crate) base_url: Option<&'a str>,
@@ -68,11 +76,7 @@ pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
 
     build(&BookOptions {
         base_url: arguments.base_url.as_deref(),
-        findings: if arguments.without_findings {
-            Findings::Withheld
-        } else {
-            Findings::Published
-        },
+        findings: arguments.findings(),
     })
 }
 
@@ -209,7 +213,23 @@ fn fill_in_base_url(folder: &Path, url: &str) -> TaskResult {
 
 #[cfg(test)]
 mod tests {
+    use clap::{Command, FromArgMatches};
+
     use super::*;
+
+    #[test]
+    fn findings_are_published_only_on_request() {
+        let findings = |line: &str| {
+            let command = SiteArguments::augment_args(Command::new("site"));
+            let matches = command.get_matches_from(line.split(' '));
+            SiteArguments::from_arg_matches(&matches)
+                .unwrap()
+                .findings()
+        };
+        assert!(findings("site") == Findings::Withheld);
+        assert!(findings("site --base-url https://example.com/") == Findings::Withheld);
+        assert!(findings("site --with-findings") == Findings::Published);
+    }
 
     #[test]
     fn base_urls_are_validated_and_end_in_a_slash() {

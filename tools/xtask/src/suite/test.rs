@@ -168,7 +168,7 @@ fn full_steps() -> Vec<Step> {
             .after("build"),
         Step::new(
             "withheld",
-            "`site --without-findings` reveals no unreported bug",
+            "the default site reveals no unreported bug",
             || site::build_for_tests(Findings::Withheld),
         )
         .after("build"),
