@@ -86,7 +86,7 @@ impl StepScheduler {
 
     /// Returns the time and index of the next scheduled step.
     #[inline]
-    fn next(&self) -> Option<(Time, usize)> {
+    pub(crate) fn next(&self) -> Option<(Time, usize)> {
         self.due.last().copied()
     }
 

@@ -61,6 +61,8 @@ pub struct Script {
     caption_count: u32,
     /// The parts of the cluster view that are drawn now.
     pub(crate) details: Details,
+    /// The index of the step that ran last, or `None` if the user has acted since.
+    pub(crate) last_step: Option<usize>,
 }
 
 impl Script {
@@ -79,6 +81,7 @@ impl Script {
             scheduler: StepScheduler::new(scenario),
             caption: None,
             caption_count: 0,
+            last_step: None,
         };
         script.bind_names(&mut world);
         (script, world)
@@ -154,6 +157,7 @@ impl Script {
         self.yield_to_user(world, &action, saved.index);
         self.scheduler.finish_saved(saved.index, world.now());
 
+        self.last_step = Some(saved.index);
         self.perform(world, action, Author::User, observer);
         self.observe(world);
     }
@@ -196,6 +200,7 @@ impl Script {
         world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
         self.yield_to_user(world, &action, self.scheduler.scenario().steps.len());
 
+        self.last_step = None;
         self.perform(world, action, Author::User, observer);
         self.observe(world);
     }
@@ -270,6 +275,7 @@ impl Script {
         debug_assert_eq!(world.now(), time, "no event comes before the step");
         self.bind_names(world);
 
+        self.last_step = self.scheduler.next().map(|(_, index)| index);
         match self.scheduler.take_due(time) {
             Some(Directive::Act(action)) => {
                 self.perform(world, action, Author::Scenario, observer);

@@ -12,7 +12,7 @@ use raftworks_check::{
     Checks, CommitFault, Coverage, History, Linearizability, Property, Suspicion, Violation,
 };
 use raftworks_core::{Index, Time};
-use raftworks_sim::{Action, ClientId, Event, World};
+use raftworks_sim::{Action, Author, ClientId, Event, EventKind, World};
 
 pub use self::challenge_progress::{ChallengeProgress, SetbackHit};
 use crate::significant::{
@@ -200,6 +200,15 @@ impl ScenarioWorld {
     pub fn adopt_appended_steps(&mut self, until: Time) {
         let scenario = self.extended_scenario().clone();
         self.scenario = Arc::new(Scenario { until, ..scenario });
+    }
+
+    /// Returns the index of the step whose action was the last event, even if it was skipped.
+    #[inline]
+    pub fn acting_step(&self) -> Option<usize> {
+        match self.last_event()?.kind {
+            EventKind::Acted { author, .. } if author != Author::Operator => self.script.last_step,
+            _ => None,
+        }
     }
 
     /// Returns whether the scenario has steps remaining.
