@@ -15,4 +15,7 @@ mod target;
 mod verdict;
 
 pub use swarm::SwarmProfile;
-pub use verdict::{InconclusiveReason, Verdict, VerdictCounts};
+pub use verdict::{
+    FaultStep, FaultSteps, InconclusiveReason, Verdict, VerdictCounts, is_waived,
+    must_check_recovery,
+};

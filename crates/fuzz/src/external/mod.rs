@@ -26,7 +26,10 @@ use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
 
-use super::InconclusiveReason;
+use super::{FaultSteps, InconclusiveReason};
+
+/// A hash of the source code that generates and checks the runs of external implementations.
+pub const SEARCH_FINGERPRINT: &str = env!("RAFTWORKS_SEARCH_FINGERPRINT");
 
 /// Event limit for a given scenario. It bounds the memory that the nodes' tapes take.
 const MAX_EVENTS: u64 = 3_000_000;
@@ -55,6 +58,8 @@ pub struct Outcome {
     pub ended_at_known_failure: bool,
     /// Whether guarantees seem violated, but a broken rule may have misled the simulator.
     pub is_misled: bool,
+    /// The results of the scenario's faults, if [`run`] was given that scenario.
+    pub fault_steps: Option<FaultSteps>,
 }
 
 impl Outcome {
@@ -116,12 +121,17 @@ pub(super) fn run_until(
     }
 
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    let mut fault_steps = FaultSteps::default();
     monitor.observe(&world);
     checker.observe(&world);
     while !stop(&world, &monitor.recovery) && monitor.step(&mut world, scenario.until) {
         checker.observe(&world);
+        fault_steps.observe(&world);
     }
 
     let expectations = checker.finish(&world);
-    monitor.finish(world, expectations)
+    Outcome {
+        fault_steps: Some(fault_steps),
+        ..monitor.finish(world, expectations)
+    }
 }

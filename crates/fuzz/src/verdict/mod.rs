@@ -1,13 +1,17 @@
 //! The result of a test: of one run, or of a search that consists of many.
 
+mod fault_steps;
 mod inconclusive;
+mod waiver;
 
 use std::fmt;
 
 use raftworks_scenario::{ExpectationFailure, ExpectationResult};
 
+pub use self::fault_steps::{FaultStep, FaultSteps};
 pub use self::inconclusive::InconclusiveReason;
 pub(crate) use self::inconclusive::has_recovery_phase;
+pub use self::waiver::{is_waived, must_check_recovery};
 
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
