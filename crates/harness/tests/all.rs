@@ -10,6 +10,7 @@ mod guide;
 mod harm;
 mod interrupted_step;
 mod liveness;
+mod omissions;
 mod planted;
 mod pool;
 mod resumed_leader;

@@ -130,7 +130,9 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
     }
 
     let mut verdicts = VerdictCounts::default();
-    for trial in &trials {
+    for trial in &mut trials {
+        // The user has not written these scenarios, and cannot change what they skip.
+        trial.result.scripted = None;
         verdicts.add(trial.result.verdict());
         report.add(&trial.result);
     }

@@ -3,6 +3,7 @@
 //! - `failure`: the failure that is shown in full, and the counts of failures and warnings.
 //! - `text`, `failure_text`: format the report and that failure.
 //! - `coverage`: the checks that ran, and the reasons why the others did not.
+//! - `scripted`: the runs of the user's own scenarios.
 //! - `waivers`: what the user has excluded, or a run did not have to pass.
 //! - `consequence`, `rules`: what each property protects, and what each rule assumes.
 //! - `wording`: the advice that depends on the reader.
@@ -12,6 +13,7 @@ mod coverage;
 mod failure;
 mod failure_text;
 mod rules;
+mod scripted;
 mod text;
 mod waivers;
 mod wording;
@@ -30,10 +32,11 @@ use raftworks_sim::external::{Capabilities, Implementation};
 
 use self::failure::count_by_cause;
 pub use self::failure::{Failure, FailureCount, Warning};
+use self::scripted::ScriptedRuns;
 pub(crate) use self::wording::AdapterWording;
 pub use self::wording::{Unchecked, Wording};
 use crate::SeedResult;
-use crate::tally::{FailingRuns, Gaps, SeedQuota, Tally};
+use crate::tally::{FailingRuns, FaultTotals, Gaps, SeedQuota, Tally};
 use crate::trial::ExpectationCounts;
 
 /// What a test does when a run breaks a rule.
@@ -77,6 +80,7 @@ pub struct Report {
     changed_voters: bool,
     /// The number of runs that did not have to recover, by reason.
     excused: BTreeMap<Excuse, u64>,
+    scripted: ScriptedRuns,
     /// The failures that the user has excluded.
     pub(crate) filter: Filter,
     wording: &'static dyn Wording,
@@ -123,6 +127,7 @@ impl Report {
             coverage: Coverage::default(),
             changed_voters: false,
             excused: BTreeMap::new(),
+            scripted: ScriptedRuns::default(),
             filter: Filter::default(),
             wording,
             expectations: ExpectationCounts::default(),
@@ -143,7 +148,9 @@ impl Report {
     /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise,
     /// it is inconclusive if more than a tenth of its runs are, or if a conformance check is. So is
     /// a search that covered too little, for example because it was interrupted, or
-    /// [never checked a guarantee](Report::unchecked_guarantees).
+    /// [never checked a guarantee](Report::unchecked_guarantees). Several runs of one scenario are
+    /// inconclusive if one of its faults matched no server and never took effect, or if its
+    /// recovery is all that it tests, and was never checked.
     pub fn verdict(&self) -> Verdict {
         if self.error.is_some() {
             return Verdict::Failed;
@@ -151,6 +158,10 @@ impl Report {
 
         // Each check tests another feature, so the others cannot make up for it.
         if self.inconclusive_check.is_some() {
+            return Verdict::Inconclusive;
+        }
+
+        if self.scripted.is_search(self.seeds()) && self.tally.misses_purpose() {
             return Verdict::Inconclusive;
         }
 
@@ -277,6 +288,9 @@ impl Report {
             *self.excused.entry(excuse).or_default() += 1;
         }
         self.expectations = result.expectations;
+        if let Some(run) = &result.scripted {
+            self.scripted.add(run);
+        }
 
         self.add_violations(result);
         self.add_warnings(result);
@@ -340,6 +354,8 @@ impl Report {
             ..FailingRuns::one(result.seed, &failure.key(), failure.kind.name())
         });
 
+        let fault_steps = result.scripted.as_ref().map(|run| &run.fault_steps);
+
         let mut caveats = BTreeSet::new();
         if self.capabilities.elections_only {
             caveats.insert(self.wording.elections_only().to_owned());
@@ -358,6 +374,8 @@ impl Report {
             unseen_replies: !result.acknowledged_command
                 && self.wording.can_acknowledge()
                 && !self.capabilities.elections_only,
+            unchecked_recovery: self.has_unchecked_recovery(result),
+            fault_steps: fault_steps.map(FaultTotals::from).unwrap_or_default(),
             never_checked: Gaps::new(&self.guarantee_gaps()),
             checks_off: Gaps::new(&self.description_gaps()),
             ..Tally::of_run(result.seed, failure, result.inconclusive)

@@ -5,7 +5,7 @@ use std::fmt::{self, Formatter};
 use super::rules::{assumption, declaration};
 use super::{FailureCount, OnBrokenRule, Report, Unchecked};
 use crate::layout::{shorten, wrap, write_wrapped};
-use crate::tally::{InconclusiveRun, counted};
+use crate::tally::{InconclusiveRun, counted, skipped_faults_text};
 use crate::trial::ExpectationCounts;
 
 impl fmt::Display for Report {
@@ -51,7 +51,9 @@ impl Report {
         if let Some(failure) = &self.failure
             && !self.is_search()
         {
-            return failure.kind.name().to_owned() + self.tally.no_harm_suffix();
+            let mut parts = vec![failure.kind.name().to_owned()];
+            parts.extend(self.omission_parts());
+            return parts.join("; ") + self.tally.no_harm_suffix();
         }
 
         // As in `verdict`, an unfinished conformance check takes precedence over the totals.
@@ -63,12 +65,34 @@ impl Report {
         }
 
         // These runs are scenarios, so there are no seeds to count.
-        let failures = self.tally.no_failures_text();
-        let runs = counted(self.seeds(), "run");
-        match self.tally.inconclusive {
-            0 => failures.to_owned(),
-            count => format!("{failures}; {count} of {runs} inconclusive"),
+        let mut parts = vec![self.tally.no_failures_text().to_owned()];
+        if self.tally.inconclusive > 0 {
+            let runs = counted(self.seeds(), "run");
+            parts.push(format!(
+                "{} of {runs} inconclusive",
+                self.tally.inconclusive
+            ));
         }
+        parts.extend(self.omission_parts());
+        parts.join("; ")
+    }
+
+    /// Names what the runs of the user's scenarios have skipped or waived.
+    fn omission_parts(&self) -> Vec<String> {
+        let mut parts = Vec::from_iter(skipped_faults_text(self.tally.fault_steps.skipped()));
+        let runs = self.seeds();
+        if self.scripted.is_search(runs) && self.tally.misses_purpose() {
+            parts.extend(self.tally.ineffective_faults_part());
+            parts.extend(self.tally.unchecked_recovery_part());
+            return parts;
+        }
+
+        match self.scripted.waived {
+            0 => {}
+            _ if runs == 1 => parts.push("liveness waived".to_owned()),
+            count => parts.push(format!("liveness waived in {count} of {runs} runs")),
+        }
+        parts
     }
 }
 

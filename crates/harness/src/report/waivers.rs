@@ -2,9 +2,11 @@
 
 use std::fmt::{self, Formatter};
 
-use raftworks_check::liveness::Excuse;
+use raftworks_check::liveness::{self, Excuse};
+use raftworks_fuzz::must_check_recovery;
 
 use super::Report;
+use crate::SeedResult;
 use crate::layout::write_wrapped;
 use crate::tally::counted;
 
@@ -49,6 +51,17 @@ impl Report {
             ));
         }
         waivers
+    }
+
+    /// Returns whether recovery is the purpose of a run that has not checked it.
+    pub(super) fn has_unchecked_recovery(&self, result: &SeedResult) -> bool {
+        let scenario = result.scripted.as_ref().map(|run| &*run.scenario);
+        let is_turned_off = self
+            .excluded_patterns()
+            .any(|pattern| pattern.eq_ignore_ascii_case(liveness::NAME));
+        must_check_recovery(scenario, self.filter.only)
+            && !is_turned_off
+            && !result.checked_liveness
     }
 
     pub(super) fn excluded_patterns(&self) -> impl Iterator<Item = &String> {

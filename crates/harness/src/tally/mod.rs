@@ -6,6 +6,7 @@
 //! *Harm* is a violated [guarantee](crate::PropertyClass::Guarantee) or a cluster that does not
 //! recover, as opposed to a broken [rule](crate::PropertyClass::Rule).
 
+mod faults;
 mod gaps;
 mod text;
 
@@ -14,13 +15,16 @@ use std::collections::BTreeSet;
 use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
+pub use self::faults::FaultTotals;
 pub(crate) use self::gaps::Gap;
 pub use self::gaps::Gaps;
 pub(crate) use self::text::counted;
+pub use self::text::skipped_faults_text;
 
 /// The totals of any number of runs.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Tally {
     /// The number of runs.
     pub seeds: u64,
@@ -56,6 +60,12 @@ pub struct Tally {
     /// Whether the library could have reported its own replies through
     /// [`acknowledge`](crate::Io::acknowledge), but did so in no run.
     pub unseen_replies: bool,
+    /// Whether recovery is the purpose of the search, and no run checked it.
+    #[serde(default)]
+    pub unchecked_recovery: bool,
+    /// The results of the faults in the user's scenario. Random scenarios have none.
+    #[serde(default)]
+    pub fault_steps: FaultTotals,
 }
 
 /// The runs whose failures have one key.
@@ -146,6 +156,7 @@ impl Tally {
         self.set_aside += other.set_aside;
         self.harmless += other.harmless;
         self.merge_failing(&other.failing_by_key);
+        self.fault_steps.merge(&other.fault_steps);
 
         self.harm.extend(other.harm.iter().cloned());
         self.known_failures |= other.known_failures;
@@ -162,6 +173,7 @@ impl Tally {
         self.never_checked.intersect(&other.never_checked);
         self.checks_off.intersect(&other.checks_off);
         self.unseen_replies &= other.unseen_replies;
+        self.unchecked_recovery &= other.unchecked_recovery;
         if other.unexercised.is_none() {
             self.unexercised = None;
         }
@@ -215,7 +227,9 @@ impl Tally {
             return Verdict::Failed;
         }
 
-        let covers_too_little = self.nothing_checked().is_some() || self.shortfall(quota).is_some();
+        let covers_too_little = self.nothing_checked().is_some()
+            || self.shortfall(quota).is_some()
+            || self.misses_purpose();
         if covers_too_little || self.is_mostly_set_aside() || quota.missing > 0 {
             return Verdict::Inconclusive;
         }
@@ -238,6 +252,13 @@ impl Tally {
 
         let property = self.unexercised.as_ref()?;
         Some(format!("nothing in these runs exercised {property}"))
+    }
+
+    /// Returns whether the search found no failure, but no run tested one of the scenario's faults,
+    /// or a recovery that had to be checked.
+    pub(crate) fn misses_purpose(&self) -> bool {
+        let has_ineffective_fault = !self.fault_steps.ineffective_lines().is_empty();
+        self.failing == 0 && (self.unchecked_recovery || has_ineffective_fault)
     }
 
     /// Returns whether known failures ended too many runs for a pass. A few runs survive even a

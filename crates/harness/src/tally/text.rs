@@ -1,5 +1,6 @@
 //! Formats a [`Tally`] for the end of a report, such as `200 seeds, no failures; 2 checks off`.
 
+use raftworks_check::liveness;
 use raftworks_fuzz::Verdict;
 
 use super::{SeedQuota, Tally};
@@ -9,10 +10,10 @@ impl Tally {
     /// Returns the text that follows the verdict on the last line.
     pub fn summary(&self, quota: SeedQuota) -> String {
         if let Some(reason) = self.nothing_checked() {
-            return match self.set_aside_part() {
-                Some(set_aside) => format!("{reason}; {set_aside}"),
-                None => reason,
-            };
+            let mut parts = vec![reason];
+            parts.extend(self.set_aside_part());
+            parts.extend(skipped_faults_text(self.fault_steps.skipped()));
+            return parts.join("; ");
         }
 
         let mut parts = self.failure_parts();
@@ -23,6 +24,18 @@ impl Tally {
         parts.extend(self.shortfall(quota));
         if quota.missing > 0 {
             parts.push(format!("{} missing", counted(quota.missing, "seed")));
+        }
+        parts.extend(skipped_faults_text(self.fault_steps.skipped()));
+        if self.misses_purpose() {
+            parts.extend(self.ineffective_faults_part());
+            // The shortfall may have named it.
+            if !self
+                .never_checked
+                .names(self.seeds)
+                .contains(&liveness::NAME)
+            {
+                parts.extend(self.unchecked_recovery_part());
+            }
         }
 
         // Only a pass could be taken to promise more than was checked.
@@ -61,6 +74,32 @@ impl Tally {
             part += " (more than half)";
         }
         Some(part)
+    }
+
+    pub(crate) fn ineffective_faults_part(&self) -> Option<String> {
+        let lines = self.fault_steps.ineffective_lines();
+        let faults = match lines[..] {
+            [] => return None,
+            [line] => format!("fault on line {line}"),
+            [first, second] => format!("faults on lines {first} and {second}"),
+            [first, ..] => format!("faults on line {first} and {} more lines", lines.len() - 1),
+        };
+        Some(format!("the {faults} never took effect"))
+    }
+
+    pub(crate) fn unchecked_recovery_part(&self) -> Option<String> {
+        if !self.unchecked_recovery {
+            return None;
+        }
+        if self.excused == self.seeds {
+            return Some("liveness waived in every run".to_owned());
+        }
+
+        // The last line already counts these runs.
+        if self.inconclusive + self.set_aside >= self.seeds {
+            return None;
+        }
+        Some(format!("never checked {}", liveness::NAME))
     }
 
     /// Lists the failures by key, unless the last line already says everything.
@@ -105,6 +144,15 @@ impl Tally {
         }
         "; a rule was broken, but no harm was shown"
     }
+}
+
+/// Returns the part of a last line that counts the faults whose selectors matched no server.
+pub fn skipped_faults_text(count: u64) -> Option<String> {
+    if count == 0 {
+        return None;
+    }
+    let faults = counted(count, "fault");
+    Some(format!("{faults} skipped (no matching server)"))
 }
 
 pub(crate) fn counted(count: u64, noun: &str) -> String {

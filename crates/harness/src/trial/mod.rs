@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftworks_check::liveness::Excuse;
 use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Violation};
 use raftworks_fuzz::external::Outcome;
-use raftworks_fuzz::{InconclusiveReason, Verdict, external};
+use raftworks_fuzz::{FaultSteps, InconclusiveReason, Verdict, external, is_waived};
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Output, Setup, TapeStep};
@@ -57,6 +57,16 @@ pub struct SeedResult {
     /// Whether the run was cut short after a failure that was ignored or set aside.
     pub(crate) ended_at_known_failure: bool,
     pub(crate) expectations: ExpectationCounts,
+    /// `None` unless the scenario is the user's.
+    pub(crate) scripted: Option<ScriptedRun>,
+}
+
+/// The parts of the user's scenario that a run has executed or left out.
+#[derive(Clone, Debug)]
+pub(crate) struct ScriptedRun {
+    pub(crate) scenario: Arc<Scenario>,
+    pub(crate) fault_steps: FaultSteps,
+    pub(crate) waived_liveness: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -117,6 +127,12 @@ impl SeedResult {
             }
         });
 
+        let scripted = outcome.fault_steps.clone().map(|fault_steps| ScriptedRun {
+            scenario: Arc::clone(world.scenario()),
+            fault_steps,
+            waived_liveness: liveness.is_some_and(is_waived),
+        });
+
         SeedResult {
             is_misled,
             seed: world.seed(),
@@ -142,6 +158,7 @@ impl SeedResult {
             inconclusive: outcome.inconclusive,
             ended_at_known_failure: outcome.ended_at_known_failure,
             expectations,
+            scripted,
         }
     }
 }
