@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use clap::Args;
 use raftworks_fuzz::Verdict;
-use raftworks_harness::SeedQuota;
 
 use crate::diagnostic::with_help;
 use crate::fuzz::result_file;
@@ -17,7 +16,7 @@ pub(crate) struct MergeArguments {
     /// Result files from raftworks fuzz --json-lines
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Require a result for every seed in this range, e.g. 0..1000
+    /// Require a result for every seed in this range [default: from the first to the last]
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     /// Print how often each message, fault and check occurred
@@ -44,11 +43,9 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     };
     let range = arguments.seeds.unwrap_or(span);
     totals.warn_of_seeds_outside(range);
+    totals.warn_of_missing_counts();
 
-    let quota = match arguments.seeds {
-        Some(required) => totals.quota(required),
-        None => SeedQuota::default(),
-    };
+    let quota = totals.quota(range);
     let verdict = totals.tally.verdict(quota);
     if arguments.json {
         print_json(&totals.to_json(range, quota, arguments.coverage))?;

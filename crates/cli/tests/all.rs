@@ -2,6 +2,7 @@
 
 mod common;
 mod document;
+mod earlier_results;
 mod experiments;
 mod explanations;
 mod fixtures;
@@ -18,6 +19,7 @@ mod lab_output;
 mod link;
 mod long_runs;
 mod mdbook;
+mod omissions;
 mod options;
 mod outputs;
 mod planted_files;

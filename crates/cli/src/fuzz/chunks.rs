@@ -9,9 +9,10 @@ use indicatif::ProgressBar;
 use raftworks_check::Coverage;
 use raftworks_harness::Pool;
 
-use super::result_file::{FuzzRecord, FuzzSetup};
+use super::result_file::FuzzRecord;
 use super::run_seed::{FuzzSource, SeedResult};
 use super::seeds::SeedRange;
+use super::setup::FuzzSetup;
 
 pub(super) struct Search<'a> {
     pub(super) source: &'a Arc<FuzzSource>,

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use raftworks_check::Coverage;
-use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_fuzz::swarm::SwarmResult;
-use raftworks_fuzz::{InconclusiveReason, Verdict};
+use raftworks_fuzz::{FaultSteps, InconclusiveReason, Verdict};
 use raftworks_scenario::{ExpectationChecker, Run, Scenario, ScenarioWorld};
 
 use super::failure::FuzzFailure;
@@ -18,8 +18,10 @@ pub(super) struct CoreRun {
     pub(super) failures: Vec<FuzzFailure>,
     /// Reason why the run is inconclusive, which matters only if it has no failures.
     pub(super) inconclusive: Option<InconclusiveReason>,
-    /// Whether the run had a recovery phase, but did not have to recover.
-    pub(super) is_excused: bool,
+    /// The result of the liveness check, if there was one.
+    pub(super) liveness: Option<LivenessVerdict>,
+    /// Empty for a random scenario.
+    pub(super) fault_steps: FaultSteps,
 }
 
 pub(super) fn swarm_run(outcome: SwarmResult) -> CoreRun {
@@ -58,7 +60,8 @@ pub(super) fn swarm_run(outcome: SwarmResult) -> CoreRun {
         events: outcome.events,
         digest: outcome.digest.value(),
         inconclusive: outcome.inconclusive_reason(),
-        is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
+        liveness: outcome.liveness,
+        fault_steps: FaultSteps::default(),
         coverage: outcome.coverage,
         failures,
     }
@@ -71,6 +74,7 @@ pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun 
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);
     let mut recovery = RecoveryMonitor::default();
+    let mut fault_steps = FaultSteps::default();
 
     while world.events() < Run::MAX_EVENTS {
         if world.next_event_by(scenario.until).is_none() {
@@ -78,6 +82,7 @@ pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun 
         }
         checker.observe(&world);
         recovery.observe(&world);
+        fault_steps.observe(&world);
     }
     let expectations = checker.finish(&world);
     let is_cut_short = world.events() >= Run::MAX_EVENTS;
@@ -107,9 +112,8 @@ pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun 
         events: world.events(),
         digest: world.digest().value(),
         coverage: world.coverage(),
-        is_excused: recovery
-            .verdict()
-            .is_some_and(|verdict| !verdict.guaranteed),
+        liveness: recovery.verdict().cloned(),
+        fault_steps,
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)
         } else {

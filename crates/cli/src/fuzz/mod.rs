@@ -6,6 +6,7 @@
 //!
 //! - `seeds`: ranges of seeds.
 //! - `run_seed`, `core_run` and `failure`: run one seed.
+//! - `setup`: tells different searches apart.
 //! - `chunks`, `result_file` and `totals`: group, store and add up the results.
 //! - `shrink` and `shrink_all`: minimize failures.
 //! - `program`: the parts for testing a program.
@@ -17,6 +18,7 @@ mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
+mod setup;
 pub(crate) mod shrink;
 mod shrink_all;
 pub(crate) mod totals;

@@ -2,17 +2,16 @@
 //! seeds.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::path::Path;
 
 use raftworks_harness::Tally;
-use raftworks_scenario::replay::fingerprint::engine_digest;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::failure::FuzzFailure;
-use super::run_seed::{FuzzSource, SeedResult};
+use super::run_seed::SeedResult;
 use super::seeds::SeedRange;
+use super::setup::FuzzSetup;
 use crate::diagnostic::with_help;
 use crate::input;
 use crate::json_lines::LineReader;
@@ -22,31 +21,6 @@ const VERSION: u64 = 5;
 const LINE_START: &str = r#"{"caveats":"#;
 /// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
-
-/// The setup of a search. Only results with equal setups can be combined.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(crate) struct FuzzSetup {
-    /// The [name](FuzzSource::name) of the source of the scenarios.
-    pub(super) source: String,
-    /// The digest that identifies the simulator's behavior.
-    pub(super) engine: String,
-}
-
-impl FuzzSetup {
-    /// Returns the setup for `source` with this version of the simulator.
-    pub(crate) fn of(source: &FuzzSource) -> FuzzSetup {
-        FuzzSetup {
-            source: source.name(),
-            engine: engine_digest().to_string(),
-        }
-    }
-}
-
-impl fmt::Display for FuzzSetup {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "\"{}\" (engine {})", self.source, self.engine)
-    }
-}
 
 /// The results for a range of seeds, which are one line of the file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -69,7 +43,7 @@ pub(crate) struct FuzzRecord {
 
 impl FuzzRecord {
     /// Creates an empty record that starts at seed `from`.
-    pub(crate) fn new(setup: &FuzzSetup, from: u64) -> FuzzRecord {
+    pub(super) fn new(setup: &FuzzSetup, from: u64) -> FuzzRecord {
         FuzzRecord {
             version: VERSION,
             setup: setup.clone(),
@@ -112,6 +86,22 @@ impl FuzzRecord {
         json!(self)
     }
 
+    /// Decodes one line of a file, unless it is no valid record.
+    fn from_json(value: &Value) -> Option<FuzzRecord> {
+        let mut record = FuzzRecord::deserialize(value).ok()?;
+        if !record.is_valid() {
+            return None;
+        }
+
+        // Earlier versions stored only the counts from which this follows.
+        if value.get("unchecked_recovery").is_none() {
+            let tally = &mut record.tally;
+            let is_unchecked = tally.inconclusive >= tally.seeds - tally.excused;
+            tally.unchecked_recovery = is_unchecked && record.setup.is_for_liveness();
+        }
+        Some(record)
+    }
+
     fn is_valid(&self) -> bool {
         self.version == VERSION
             && self.seeds.to.checked_sub(self.seeds.from) == Some(self.tally.seeds)
@@ -142,14 +132,12 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
     let mut lines = LineReader::open(path)?;
     let mut records = Vec::new();
     while let Some(value) = lines.next_ignoring_truncation()? {
-        match FuzzRecord::deserialize(&value) {
-            Ok(record) if record.is_valid() => records.push(record),
-            _ => {
-                return Err(lines.error(&format!(
-                    "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
-                )));
-            }
-        }
+        let Some(record) = FuzzRecord::from_json(&value) else {
+            return Err(lines.error(&format!(
+                "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
+            )));
+        };
+        records.push(record);
     }
     Ok(records)
 }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_fuzz::{SwarmProfile, swarm};
-use raftworks_harness::{FailingRuns, Harness, Tally, Trial};
+use raftworks_fuzz::{SwarmProfile, is_waived, must_check_recovery, swarm};
+use raftworks_harness::{FailingRuns, FaultTotals, Harness, Tally, Trial};
 use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 
@@ -152,6 +152,10 @@ impl FuzzSource {
         matches!(self.kind, SourceKind::Swarm(_))
     }
 
+    pub(super) fn has_program(&self) -> bool {
+        self.program.is_some()
+    }
+
     /// Makes later seeds run against a program. Returns its harness, with `--property` applied.
     pub(super) fn use_program(&mut self, mut harness: Harness) -> Result<Harness, String> {
         if let SourceKind::Scenario(scenario) = &self.kind {
@@ -283,12 +287,17 @@ impl FuzzSource {
             .first()
             .map(|first| FailingRuns::one(seed, &first.key, &first.property));
         let mut tally = Tally::of_run(seed, first, inconclusive);
-        tally.excused = u64::from(run.is_excused);
+        tally.fault_steps = FaultTotals::from(&run.fault_steps);
         if let Some(property) = self.property()
             && !exercises(&run.coverage, property)
         {
             tally.unexercised = Some(property.name().to_owned());
         }
+
+        let liveness = run.liveness.as_ref();
+        tally.excused = u64::from(liveness.is_some_and(is_waived));
+        tally.unchecked_recovery = must_check_recovery(self.given_scenario(), self.target)
+            && !liveness.is_some_and(|verdict| verdict.guaranteed);
 
         SeedResult {
             events: run.events,

@@ -40,6 +40,7 @@ struct RunReport<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     challenge_error: Option<&'a String>,
     skipped: &'a [SkippedStep],
+    skipped_faults: u64,
     /// The lines of the steps that were never triggered.
     waiting: Vec<u32>,
     linearizability: LinearizabilityReport,
@@ -88,6 +89,8 @@ struct ExpectationReport<'a> {
 #[derive(Serialize)]
 struct RecoveryReport {
     holds: bool,
+    /// Whether nothing was required, so that `holds` proves nothing.
+    waived: bool,
     detail: String,
 }
 
@@ -117,6 +120,7 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         finding: world.abort_reason().map(ToString::to_string),
         recovery: result.recovery.verdict().map(|verdict| RecoveryReport {
             holds: verdict.holds(),
+            waived: !verdict.guaranteed,
             detail: verdict.to_string(),
         }),
         expectations: result
@@ -133,6 +137,7 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         crdt: result.crdt.as_ref().map(super::crdt::as_json),
         challenge_error: result.solution.as_ref().err(),
         skipped: &result.skipped,
+        skipped_faults: result.skipped_faults,
         waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
         history: operations(result),

@@ -26,8 +26,8 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_fuzz::Verdict;
 use raftworks_fuzz::external::reveal_lost_command;
+use raftworks_fuzz::{FaultSteps, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_scenario::{Challenge, ExpectationChecker, Run, Scenario};
@@ -194,6 +194,7 @@ struct Observers<'a> {
     history: Option<RunHistory>,
     recovery: RecoveryMonitor,
     skipped: Vec<SkippedStep>,
+    fault_steps: FaultSteps,
     /// The operations that the run's history has evicted. Present only with `--json`.
     evicted_operations: Option<Vec<OperationRecord>>,
     log: Option<EventLog<'a>>,
@@ -224,6 +225,7 @@ impl<'a> Observers<'a> {
             history,
             recovery: RecoveryMonitor::default(),
             skipped: Vec::new(),
+            fault_steps: FaultSteps::default(),
             evicted_operations: arguments.json.then(Vec::new),
             log,
         })
@@ -243,10 +245,8 @@ impl<'a> Observers<'a> {
         }
         self.recovery.observe(world);
 
-        if let Some(event) = world.last_event() {
-            self.skipped
-                .extend(SkippedStep::from_event(event, run.scenario()));
-        }
+        self.skipped.extend(SkippedStep::from_last_event(world));
+        self.fault_steps.observe(world);
         if let Some(log) = &mut self.log {
             log.write(world)?;
         }
@@ -285,6 +285,7 @@ impl<'a> Observers<'a> {
             until,
             expectations,
             skipped: self.skipped,
+            skipped_faults: self.fault_steps.skipped(),
             evicted_operations: self.evicted_operations.unwrap_or_default(),
             explanation,
             crdt,

@@ -243,7 +243,18 @@ fn add_abort(out: &mut String, world: &ScenarioWorld) {
 /// Adds the result of the liveness check that `settle` starts.
 fn add_recovery(out: &mut String, result: &RunResult) {
     if let Some(verdict) = result.recovery.verdict() {
-        let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds().into()));
+        // A check that required nothing has shown nothing.
+        let symbol = if verdict.guaranteed {
+            mark(verdict.holds().into())
+        } else {
+            mark(Verdict::Inconclusive)
+        };
+        let waiver = if result.waived_liveness() {
+            "waived; "
+        } else {
+            ""
+        };
+        let _ = writeln!(out, "\n{symbol} {NAME}: {waiver}{verdict}");
     } else if result.recovery.is_pending() {
         let _ = writeln!(
             out,

@@ -2,7 +2,7 @@
 
 use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_fuzz::{InconclusiveReason, Verdict};
+use raftworks_fuzz::{InconclusiveReason, Verdict, is_waived};
 use raftworks_labs::crdt::comparison::CrdtComparison;
 use raftworks_scenario::{ExpectationResult, Run};
 use raftworks_sim::Time;
@@ -19,6 +19,8 @@ pub(crate) struct RunResult {
     pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
+    /// The number of those actions that are faults whose selector matched no server.
+    pub(crate) skipped_faults: u64,
     /// With `--json`, the operations that are no longer in the run's history.
     pub(crate) evicted_operations: Vec<OperationRecord>,
     /// The report for `--explain`.
@@ -57,6 +59,11 @@ impl RunResult {
                     .map(|reason| reason.to_string())
             }
         }
+    }
+
+    /// Returns whether the liveness check has ended without requiring anything.
+    pub(crate) fn waived_liveness(&self) -> bool {
+        self.recovery.verdict().is_some_and(is_waived)
     }
 
     /// Returns the number of expectations that are known to be unmet.

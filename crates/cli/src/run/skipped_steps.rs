@@ -2,7 +2,7 @@
 //! was due, or its time or trigger condition was never reached.
 
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Action, Author, Event, EventKind};
+use raftworks_sim::{Action, EventKind};
 use serde::Serialize;
 
 /// An action that could not be performed.
@@ -18,11 +18,14 @@ pub(crate) struct SkippedStep {
 }
 
 impl SkippedStep {
-    /// Returns the skipped action that the event records, if any.
-    pub(crate) fn from_event(event: &Event, scenario: &Scenario) -> Option<SkippedStep> {
+    /// Returns the step that the last event has skipped, if any.
+    pub(crate) fn from_last_event(world: &ScenarioWorld) -> Option<SkippedStep> {
+        // The actions in a link are no steps.
+        world.acting_step()?;
+
+        let event = world.last_event()?;
         let EventKind::Acted {
             action,
-            author: Author::Scenario,
             skipped,
             ..
         } = &event.kind
@@ -44,7 +47,7 @@ impl SkippedStep {
         };
         Some(SkippedStep {
             time_us: event.time.0,
-            lines: lines_of(action, scenario),
+            lines: lines_of(action, world.scenario()),
             action: undone,
             why: reason.to_string(),
         })

@@ -2,14 +2,25 @@
 //! violations".
 
 use raftworks_fuzz::Verdict;
+use raftworks_harness::skipped_faults_text;
 use raftworks_scenario::ScenarioWorld;
 
 use super::program::ProgramResult;
 use super::result::RunResult;
 use crate::output::counted;
 
-/// Summarizes the result for the verdict line. A failed run lists only its failures.
+/// Summarizes the result for the verdict line, followed by what the run has left out.
 pub(crate) fn summarize(result: &RunResult) -> String {
+    let mut parts = vec![verdict_summary(result)];
+    parts.extend(skipped_faults_text(result.skipped_faults));
+    if result.waived_liveness() {
+        parts.push("liveness waived".to_owned());
+    }
+    parts.join("; ")
+}
+
+/// Gives the reasons for the verdict. A failed run lists only its failures.
+fn verdict_summary(result: &RunResult) -> String {
     if let Some(reason) = result.inconclusive_reason() {
         return reason;
     }

@@ -9,13 +9,11 @@ use raftworks_harness::{SeedQuota, Tally};
 use serde_json::{Value, json};
 
 use super::failure::FuzzFailure;
-use super::result_file::{FuzzRecord, FuzzSetup};
+use super::result_file::FuzzRecord;
 use super::run_seed::FuzzSource;
 use super::seeds::SeedRange;
+use super::setup::FuzzSetup;
 use crate::diagnostic::with_help;
-
-const SAME_SETUP_HELP: &str =
-    "use the same scenario, options and Raftworks version for every range";
 
 /// The sum of records that have the same setup and disjoint seeds.
 #[derive(Default)]
@@ -50,7 +48,11 @@ impl FuzzTotals {
             let FuzzRecord { seeds, setup, .. } = record;
             let problem =
                 format!("{name}: cannot merge seeds {seeds} of {setup} with results of {expected}");
-            return Err(with_help(&problem, SAME_SETUP_HELP));
+            let help = format!(
+                "{}; run them again with the same setup as the others, or merge each search on its own",
+                setup.difference(expected)
+            );
+            return Err(with_help(&problem, &help));
         }
 
         let id = RecordId {
@@ -91,7 +93,11 @@ impl FuzzTotals {
         match &self.setup {
             Some(saved) if *saved != current => {
                 let problem = format!("cannot resume {current} from results of {saved}");
-                Err(with_help(&problem, SAME_SETUP_HELP))
+                let help = format!(
+                    "{}; to start over, name a new file after --json-lines, or omit --resume",
+                    current.difference(saved)
+                );
+                Err(with_help(&problem, &help))
             }
             _ => Ok(()),
         }
@@ -123,6 +129,22 @@ impl FuzzTotals {
                 "the totals cover all results in {span}, including those outside --seeds {range}"
             ));
         }
+    }
+
+    /// Warns if the verdict cannot take skipped faults into account.
+    pub(crate) fn warn_of_missing_counts(&self) {
+        if self.lacks_fault_counts() {
+            crate::output::warning(
+                "an earlier version of Raftworks wrote these results, and did not check for skipped \
+                 faults or waived liveness; run the search again for that",
+            );
+        }
+    }
+
+    fn lacks_fault_counts(&self) -> bool {
+        self.setup
+            .as_ref()
+            .is_some_and(FuzzSetup::lacks_fault_counts)
     }
 
     /// Returns the quota of a search that needs a result for every seed in `range`.
@@ -161,6 +183,12 @@ impl FuzzTotals {
         // reporting. That total is now final, so keep just the names that reach it.
         value["never_checked"] = json!(self.tally.never_checked.names(self.seeds()));
         value["checks_off"] = json!(self.tally.checks_off.names(self.seeds()));
+
+        value["skipped_faults"] = json!(self.tally.fault_steps.skipped());
+        if self.lacks_fault_counts() {
+            value["skipped_faults"] = Value::Null;
+            value["fault_steps"] = Value::Null;
+        }
 
         value["ok"] = json!(verdict == Verdict::Passed);
         value["verdict"] = json!(verdict.key());
