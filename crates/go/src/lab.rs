@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::package::SOURCES;
 use crate::patch::{enter, replace_once};
 use crate::{Overlay, hash, io_error, read};
 
@@ -99,7 +100,9 @@ fn main_package(
     make: &str,
     options: &LabOptions,
 ) -> String {
-    let version = &hash(&sources.values().collect::<Vec<_>>())[..VERSION_DIGITS];
+    // Our driver decides a lab's results as much as the student's code does.
+    let texts: Vec<&String> = sources.values().collect();
+    let version = &hash(&(texts, SOURCES))[..VERSION_DIGITS];
 
     // The driver takes 0 as a request to detect the finished parts.
     let parts = options.parts.unwrap_or(0);
