@@ -3,9 +3,10 @@
 //! Each operation has one record, created when its client first sends it. Records are stored in
 //! shared chunks, so a checkpoint copies only a few pointers.
 //!
-//! Beyond 100,000 operations, the oldest records are evicted, unless their operation can still end
-//! or be repeated. To see every operation of a run once, read [`History::just_evicted`] after each
-//! event, and [`History::records`] at the end.
+//! Beyond 100,000 operations, the oldest records are evicted. A few of them are *pinned* and can
+//! still be looked up, such as a write that waits in a minority while another client sends 100,000
+//! requests. To see every operation of a run once, read [`History::just_forgotten`] after each event,
+//! and [`History::remembered`] at the end.
 
 mod bounded_list;
 mod key_search;
@@ -158,14 +159,18 @@ impl OperationRecord {
     }
 }
 
+/// Number of each client's latest operations that are pinned. It is twice what a manual client can
+/// have pending.
+const PINNED_PER_CLIENT: u64 = 32;
+
 /// The client operations of a run, in order of invocation.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     records: SlidingWindow<OperationRecord>,
-    /// Records that are older than the window but still needed, in order of invocation.
-    overdue: ChunkedVec<OperationRecord>,
-    /// Records that the current event has evicted.
-    just_evicted: ChunkedVec<OperationRecord>,
+    /// Evicted records that are still needed, in order of invocation.
+    pinned: ChunkedVec<OperationRecord>,
+    /// Records that the current event has evicted or released, and that are not pinned.
+    just_forgotten: ChunkedVec<OperationRecord>,
     /// Mapping from sequence number to operation number, for each client.
     clients: Vec<SlidingWindow<u64>>,
 }
@@ -183,37 +188,47 @@ impl History {
 
     /// Returns the number of old operations that have been evicted.
     pub fn evicted(&self) -> u64 {
-        self.records.start() - self.overdue.len() as u64
+        self.records.start()
     }
 
-    /// Returns the operations that the latest event has evicted. All of them have ended.
-    pub fn just_evicted(&self) -> impl Iterator<Item = &OperationRecord> {
-        self.just_evicted.iter()
+    /// Returns the operations that the latest event has dropped. All of them have ended.
+    pub fn just_forgotten(&self) -> impl Iterator<Item = &OperationRecord> {
+        self.just_forgotten.iter()
     }
 
-    /// Returns the operation with the given number, or `None` if it was evicted or does not exist.
+    /// Returns the operation with the given number, if it is retained or pinned.
     pub fn get(&self, number: u64) -> Option<&OperationRecord> {
         self.records
             .get(number)
-            .or_else(|| self.overdue.get(self.overdue_position(number)?))
+            .or_else(|| self.pinned.get(self.pinned_position(number)?))
     }
 
     fn get_mut(&mut self, number: u64) -> Option<&mut OperationRecord> {
         if number >= self.records.start() {
             return self.records.get_mut(number);
         }
-        self.overdue.get_mut(self.overdue_position(number)?)
+        self.pinned.get_mut(self.pinned_position(number)?)
     }
 
     #[cold]
-    fn overdue_position(&self, number: u64) -> Option<usize> {
-        let position = self.overdue.partition_point(|old| old.number < number);
-        (self.overdue.get(position)?.number == number).then_some(position)
+    fn pinned_position(&self, number: u64) -> Option<usize> {
+        let position = self.pinned.partition_point(|old| old.number < number);
+        (self.pinned.get(position)?.number == number).then_some(position)
     }
 
     /// Returns the retained operations in order of invocation.
     pub fn records(&self) -> impl Iterator<Item = &OperationRecord> {
-        self.overdue.iter().chain(self.records.iter())
+        self.records.iter()
+    }
+
+    /// Returns the evicted operations that can still be looked up, in order of invocation.
+    pub fn pinned(&self) -> impl Iterator<Item = &OperationRecord> {
+        self.pinned.iter()
+    }
+
+    /// Returns the pinned operations, and then the retained ones.
+    pub fn remembered(&self) -> impl Iterator<Item = &OperationRecord> {
+        self.pinned().chain(self.records())
     }
 
     /// Looks up an operation by client and sequence number.
@@ -228,34 +243,42 @@ impl History {
             return Some(number);
         }
 
-        let mut overdue = self.overdue.iter();
+        let mut pinned = self.pinned.iter();
         let record =
-            overdue.find(|old| old.client == client && old.invocation.sequence() == sequence);
+            pinned.find(|old| old.client == client && old.invocation.sequence() == sequence);
         Some(record?.number)
     }
 
-    /// Forgets the records that the previous event evicted.
+    /// Frees the records that the previous event dropped.
     #[inline]
     pub(crate) fn begin_event(&mut self) {
-        if !self.just_evicted.is_empty() {
-            self.just_evicted = ChunkedVec::default();
+        if !self.just_forgotten.is_empty() {
+            self.just_forgotten = ChunkedVec::default();
         }
     }
 
-    /// Evicts the oldest records if the next one would not fit. Keeps those that are pending, and
-    /// those for which `may_repeat` holds.
+    /// Chooses the pinned records if the next one will evict the oldest.
+    ///
+    /// It pins the operations that are pending or overlap the retained ones in time, the latest of
+    /// each client, and those for which `may_repeat` holds.
     #[inline]
     pub(crate) fn make_room(&mut self, may_repeat: impl Fn(&OperationRecord) -> bool) {
         let Some(oldest) = self.records.next_to_evict() else {
             return;
         };
+        let first_retained = self.records.get(self.evicted() + oldest.len() as u64);
+        let start = first_retained.map(|record| record.invoked);
 
-        let overdue = std::mem::take(&mut self.overdue);
-        for record in overdue.iter().chain(oldest.iter()) {
-            let list = if record.ended().is_none() || may_repeat(record) {
-                &mut self.overdue
+        let earlier = std::mem::take(&mut self.pinned);
+        for record in earlier.iter().chain(oldest.iter()) {
+            let overlaps = record.ended().is_none() || record.ended() >= start;
+            let latest = self.clients[record.client.0 as usize].end();
+            let is_recent = record.invocation.sequence() + PINNED_PER_CLIENT > latest;
+
+            let list = if overlaps || is_recent || may_repeat(record) {
+                &mut self.pinned
             } else {
-                &mut self.just_evicted
+                &mut self.just_forgotten
             };
             list.push(record.clone());
         }
@@ -319,8 +342,8 @@ impl History {
 
     /// Forgets the effects of all entries after index `kept`.
     pub(crate) fn discard_after(&mut self, kept: Index) {
-        let numbers: Vec<u64> = self.records().map(|record| record.number).collect();
-        for number in numbers {
+        let oldest = self.pinned().next().map(|record| record.number);
+        for number in oldest.unwrap_or(self.evicted())..self.len() {
             if let Some(record) = self.get_mut(number) {
                 record.effect.take_if(|effect| effect.index > kept);
                 record.must_follow = record.must_follow.min(kept);
@@ -338,6 +361,46 @@ impl History {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_operation_is_forgotten_once_or_remembered() {
+        let mut history = History::default();
+        let mut numbers = Vec::new();
+        let mut read = |client: u32, sequence: u64, ends: bool| {
+            let at = Moment {
+                event: history.len(),
+                time: Time(history.len()),
+            };
+            let invocation = Invocation::Read {
+                sequence,
+                key: "x".into(),
+                mode: ReadMode::Index,
+            };
+
+            history.begin_event();
+            history.make_room(|record| record.number == 9);
+            let number = history.begin(ClientId(client), &invocation, at, Index::ZERO, Index::ZERO);
+            if ends {
+                history.set_status(number, OperationStatus::Abandoned { at });
+            }
+            numbers.extend(history.just_forgotten().map(|record| record.number));
+        };
+        read(0, 1, true);
+        for sequence in 1..=200_000 {
+            read(1, sequence, sequence != 5);
+        }
+
+        numbers.extend(history.remembered().map(|record| record.number));
+        numbers.sort_unstable();
+        assert!(numbers.into_iter().eq(0..=200_000));
+
+        // The latest of client 0, a pending one, and one that may repeat.
+        assert!(history.pinned().map(|record| record.number).eq([0, 5, 9]));
+        assert_eq!(history.get_by_sequence(ClientId(1), 4), None);
+        history.record_attempt(5, ServerId(2));
+        let pending = history.get_by_sequence(ClientId(1), 5).unwrap();
+        assert_eq!((pending.number, pending.contacted.count()), (5, 1));
+    }
 
     #[test]
     fn keeps_the_most_recently_contacted_servers() {

@@ -148,7 +148,7 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
 
 /// Returns every operation of the run, in order of invocation.
 fn operations(result: &RunResult) -> Vec<OperationReport> {
-    let retained = result.run.world().history().records();
+    let retained = result.run.world().history().remembered();
     let mut records: Vec<_> = result.evicted_operations.iter().chain(retained).collect();
     records.sort_by_key(|record| record.number);
     records.into_iter().map(OperationReport::from).collect()

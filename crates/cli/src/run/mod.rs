@@ -238,7 +238,7 @@ impl<'a> Observers<'a> {
         }
         self.checker.observe(world);
         if let Some(operations) = &mut self.evicted_operations {
-            operations.extend(world.history().just_evicted().cloned());
+            operations.extend(world.history().just_forgotten().cloned());
         }
         if let Some(history) = &mut self.history {
             history.observe(world);

@@ -66,11 +66,11 @@ impl Metric {
         let mut requests = Requests::default();
         let world = run_to_end(&scenario, seed, |world| {
             reached.observe(world);
-            for record in world.history().just_evicted() {
+            for record in world.history().just_forgotten() {
                 requests.add(record, self, start_us);
             }
         });
-        for record in world.history().records() {
+        for record in world.history().remembered() {
             requests.add(record, self, start_us);
         }
 

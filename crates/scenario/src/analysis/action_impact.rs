@@ -52,7 +52,7 @@ pub struct RequestSummary {
     pub abandoned: usize,
     /// Number of requests that are still pending.
     pub pending: usize,
-    /// Number of the run's oldest requests that the history has evicted. They are not counted.
+    /// Number of the run's oldest requests that the history has evicted. Most are not counted.
     pub evicted: u64,
     /// The longest wait, or `None` if there was no request.
     pub longest_wait: Option<Wait>,
@@ -79,7 +79,7 @@ impl RequestSummary {
             evicted: history.evicted(),
             ..RequestSummary::default()
         };
-        for record in history.records() {
+        for record in history.remembered() {
             if record.ended().is_none_or(|end| end.event >= first_event) {
                 summary.add(record, now);
             }

@@ -116,7 +116,7 @@ impl RunHistory {
         self.observe_elections(world);
         self.observe_leaders(world);
         self.observe_snapshots(world);
-        for record in world.history().just_evicted() {
+        for record in world.history().just_forgotten() {
             self.evicted_requests.add(record, world.now());
         }
     }
@@ -125,7 +125,7 @@ impl RunHistory {
     /// `end`.
     pub fn requests(&self, world: &ScenarioWorld, end: Time) -> RequestSummary {
         let mut requests = self.evicted_requests;
-        for record in world.history().records() {
+        for record in world.history().remembered() {
             requests.add(record, end);
         }
         requests
