@@ -122,6 +122,11 @@ impl ExpectationChecker {
         }
     }
 
+    /// Returns the number of expectations whose result is still open.
+    pub fn undecided(&self) -> usize {
+        self.undecided
+    }
+
     /// Returns the result of each expectation, given the final state of the run.
     pub fn finish(self, world: &ScenarioWorld) -> Vec<ExpectationResult> {
         let states = self.decisions.into_iter().zip(self.counts);
