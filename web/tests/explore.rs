@@ -152,6 +152,34 @@ async fn the_card_omits_only_the_writes_that_prepare_a_new_cluster() {
 }
 
 #[wasm_bindgen_test]
+async fn a_write_after_an_early_fault_is_in_the_history_and_on_the_card() {
+    let page = cluster(5).await;
+    page.click("S1 wins the election for term 1").await;
+    page.advance_until(|| page.state()["servers"][0]["role"] == "leader")
+        .await;
+    page.api("pause()").await;
+
+    for action in ["partition 1 2 | rest", "submit write x=1 near 1", "heal"] {
+        page.act(action).await;
+        page.skip(1_500).await;
+    }
+
+    for _ in 0..2 {
+        let mut lines = page.history();
+        lines.retain(|line| line.contains("is sent") || line.contains("is lost"));
+        assert_eq!(
+            lines,
+            [
+                "Your write x = 1 is sent to S1",
+                "Your write x = 1 is lost: it was never committed"
+            ]
+        );
+        assert!(page.text(CARD).ends_with("was lost"), "{}", page.text(CARD));
+        page.reload().await;
+    }
+}
+
+#[wasm_bindgen_test]
 async fn a_wiped_server_has_a_way_back() {
     let page = cluster(5).await;
     page.act("wipe 3").await;

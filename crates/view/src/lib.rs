@@ -18,6 +18,7 @@
 //! - `sequence`: the sequence diagram.
 //! - `timeline`: the timeline, the playhead and the playback speed.
 //! - `selection`: what is selected, shared by all views.
+//! - `setup`: the writes that prepare a new cluster.
 //! - `scenarios`: the built-in scenarios.
 //! - `describe`: names and sentences for the simulator's values.
 //! - `i18n`: the message catalogs and number formatting.
@@ -42,6 +43,7 @@ pub mod recording;
 pub mod scenarios;
 pub mod selection;
 pub mod sequence;
+mod setup;
 pub mod timeline;
 
 #[cfg(test)]

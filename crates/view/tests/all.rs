@@ -17,3 +17,4 @@ mod partition;
 mod recordings;
 mod saved_runs;
 mod situations;
+mod user_requests;

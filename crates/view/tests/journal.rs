@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, ScenarioWorld, parse_action};
 use raftworks_sim::{Action, Role, ServerId, Time};
-use raftworks_view::app::sandbox::{new_cluster, setup_requests};
+use raftworks_view::app::sandbox::new_cluster;
 use raftworks_view::app::share_link::{ShareLink, decode, encode};
 use raftworks_view::controls::{buttons, common_faults, pickers, repairs};
 use raftworks_view::explain::journal::{lines, newest_line};
@@ -26,7 +26,7 @@ fn cluster(steps: &str, ms: u64) -> Run {
 /// Returns the lines of the history, oldest first.
 pub(crate) fn history(run: &Run) -> Vec<String> {
     let journal = run.journal();
-    let mut texts: Vec<String> = lines(run, journal.lines().len(), setup_requests(run.scenario()))
+    let mut texts: Vec<String> = lines(run, journal.lines().len())
         .map(|line| match line.count {
             1 => line.text,
             count => format!("{} ×{count}", line.text),

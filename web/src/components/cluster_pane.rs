@@ -4,15 +4,14 @@ use std::rc::Rc;
 
 use raftworks_view::app::commands::{UiCommand, client_buttons};
 use raftworks_view::app::figure::crash_or_restart;
-use raftworks_view::app::sandbox::setup_requests;
 use raftworks_view::app::state::{Panel, Tab, UiChange};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
+use super::UiContext;
 use super::bets_and_invitations::choose_server;
 use super::cluster_svg::{ClusterSvg, DisplayOptions};
-use super::{UiContext, use_player};
 
 /// Properties of [`ClusterPane`].
 #[derive(Properties, PartialEq)]
@@ -34,13 +33,11 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let write = ui
         .player
         .with(|run, _| client_buttons(run.world()).remove(0).write);
-    let setup_requests = *use_player(&ui.player, |_, run, _| setup_requests(run.scenario()));
 
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
         has_user_client: is_user_controlled && ui.offers(&write),
-        setup_requests,
         is_figure: state.is_figure(),
         is_presentation: state.is_presenting,
         pause_note: ui.is_sandbox().then_some(t!("drawing-paused")),

@@ -1,7 +1,6 @@
 //! The history of the run: its faults, its elections and the user's requests, one per line.
 
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::sandbox::setup_requests;
 use raftworks_view::app::state::{Panel, UiChange};
 use raftworks_view::explain::journal::{Line, lines};
 use raftworks_view::{i18n, t};
@@ -47,11 +46,8 @@ pub(crate) fn History(ui: &UiContext) -> Html {
     });
 
     let newest_before = |end: usize, count: usize| -> Vec<Line> {
-        ui.player.with(|run, _| {
-            lines(run, end, setup_requests(run.scenario()))
-                .take(count)
-                .collect()
-        })
+        ui.player
+            .with(|run, _| lines(run, end).take(count).collect())
     };
     let total = ui.player.with(|run, _| run.journal().lines().len());
     let listed = newest_before(total, *limit);
@@ -86,7 +82,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
 pub(crate) fn NewestLine(ui: &UiContext) -> Html {
     let newest = use_player(&ui.player, |_, run, _| {
         let passed = run.journal().lines_before(run.moment());
-        lines(run, passed, setup_requests(run.scenario())).next()
+        lines(run, passed).next()
     });
     html! {
         <p class="newest-line">

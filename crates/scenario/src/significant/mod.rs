@@ -117,6 +117,9 @@ pub enum SignificantEvent {
         request: Invocation,
         /// The stage.
         stage: RequestStage,
+        /// Whether it is a [request of the user](raftworks_sim::Client::is_user_request), rather
+        /// than one of the scenario.
+        is_from_user: bool,
     },
     /// A leader gave up a leadership transfer that took too long.
     TransferTimedOut {

@@ -79,6 +79,7 @@ impl SideClients {
                     RequestStage::Completed(_)
                     | RequestStage::AppliedUnacknowledged
                     | RequestStage::Lost,
+                ..
             } = event
                 && let Some(write) = self.write_of(*client)
                 && write.sequence == request.sequence()

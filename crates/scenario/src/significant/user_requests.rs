@@ -199,10 +199,12 @@ impl<'a> Reporter<'a> {
     }
 
     fn report(&mut self, record: &OperationRecord, stage: RequestStage) {
+        let client = &self.world.clients()[record.client.0 as usize];
         self.events.push(SignificantEvent::Request {
             client: record.client,
             request: record.invocation.clone(),
             stage,
+            is_from_user: client.is_user_request(record.invocation.sequence()),
         });
     }
 
@@ -323,7 +325,8 @@ fn misses_a_write(
     };
     let operations = || {
         history
-            .records()
+            .pinned()
+            .chain(history.records())
             .filter(|record| record.invocation.key() == &**key)
     };
 
@@ -340,7 +343,11 @@ fn misses_a_write(
             return false;
         };
         let is_missed = effect.outcome == CommandResult::Done && effect.index > applied;
-        let is_superseded = source.is_some_and(|source| *at <= source.invoked);
+        let is_superseded = match source {
+            Some(source) => *at <= source.invoked,
+            // The write that the read saw may have been evicted, and yet be the later one.
+            None => value.is_some() && write.number < history.evicted(),
+        };
         *at < read.invoked && is_missed && !is_superseded
     })
 }

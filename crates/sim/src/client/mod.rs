@@ -23,6 +23,7 @@ pub(crate) use requests::ClientDriver;
 pub(crate) use routing::Route;
 pub(crate) use setup::{create_clients, load_client, manual_client};
 
+use crate::chunked_vec::ChunkedVec;
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
 use crate::settings::ClientSettings;
@@ -130,6 +131,9 @@ pub struct Client {
     pub sequence: u64,
     /// The sequence number of the operation that ended last, with or without a result.
     pub last_ended: u64,
+    /// The sequence numbers of the requests that the user has made, resent or abandoned, in the
+    /// order of those actions.
+    pub(crate) user_requests: ChunkedVec<u64>,
     stays_on_side: bool,
     /// Number of operations skipped because too many were already in flight.
     pub(crate) skipped: u64,
@@ -172,6 +176,7 @@ impl Client {
             automatic,
             sequence: 0,
             last_ended: 0,
+            user_requests: ChunkedVec::default(),
             stays_on_side: false,
             skipped: 0,
             in_flight: Vec::new(),
@@ -202,6 +207,17 @@ impl Client {
     /// Returns whether the client's requests are generated load, rather than submitted by actions.
     pub fn is_generated(&self) -> bool {
         !self.keys.is_empty()
+    }
+
+    /// Returns whether the user has made, resent or abandoned the request with this sequence number.
+    /// A scenario's steps send their requests through the same clients as the user.
+    pub fn is_user_request(&self, sequence: u64) -> bool {
+        self.user_requests.iter().rev().any(|&own| own == sequence)
+    }
+
+    /// Returns the sequence number of the latest [request of the user](Self::is_user_request).
+    pub fn last_user_request(&self) -> Option<u64> {
+        self.user_requests.last().copied()
     }
 
     /// Returns whether a partition confines the client to the side of its

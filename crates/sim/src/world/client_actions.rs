@@ -3,8 +3,9 @@
 
 use raftworks_core::ServerId;
 
-use crate::action::{FailedPrecondition, Recipient, SkipReason};
+use crate::action::{Action, FailedPrecondition, Recipient, SkipReason};
 use crate::client::{Client, Route, load_client, manual_client};
+use crate::event::Effect;
 use crate::kv::ClientId;
 use crate::observer::Observer;
 use crate::world::World;
@@ -48,6 +49,29 @@ impl World {
                 .unwrap_or(self.clients[client.0 as usize].leader_hint()),
         };
         Route::to_leader_near(home, self.cx.now)
+    }
+
+    /// Records the request that the user's `action` has just made, resent or abandoned, if any.
+    pub(super) fn record_user_request(&mut self, action: &Action) {
+        let newest = |client: ClientId| (client, self.clients[client.0 as usize].sequence);
+        let (client, sequence) = match *action {
+            Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. } => {
+                newest(ClientId::USER)
+            }
+            Action::WriteOnce { client, .. }
+            | Action::ReadOnce { client, .. }
+            | Action::Submit { client, .. } => newest(client),
+            _ => match self.cx.event.effects.first() {
+                Some(
+                    &(Effect::Resent {
+                        client, sequence, ..
+                    }
+                    | Effect::Abandoned { client, sequence }),
+                ) if action.is_request() => (client, sequence),
+                _ => return,
+            },
+        };
+        self.clients[client.0 as usize].user_requests.push(sequence);
     }
 
     /// Starts or stops the steady load, creating its client if needed. Returns whether it changed.

@@ -50,6 +50,10 @@ impl World {
             Err(skipped) => (Vec::new(), Some(skipped)),
         };
 
+        if author == Author::User && skipped.is_none() {
+            self.record_user_request(&action);
+        }
+
         self.cx.event.kind = EventKind::Acted {
             action,
             groups,

@@ -9,15 +9,12 @@ use raftworks_scenario::{
 use raftworks_sim::{Action, Author, EventKind, Selector, Time};
 
 use crate::app::share_link::ScenarioSource;
+use crate::setup;
 
 /// Number of servers in the cluster that Explore opens with.
 pub const DEFAULT_SERVERS: u64 = 5;
 /// The cluster sizes that the "New cluster" menu offers.
 pub const CLUSTER_SIZES: [u64; 6] = [1, 3, 4, 5, 7, 9];
-/// The steps that give a new cluster some entries. Each is one request.
-const SETUP: &str = "when leader write x=1 to leader\n\
-                     then when reply write x=2\n\
-                     then when reply write x=3\n";
 /// Time at which a new cluster is handed to the user. Every server has applied the writes by then.
 const READY: Time = Time(600_000);
 
@@ -52,21 +49,8 @@ pub fn new_cluster(servers: u64) -> NewRun {
 
 /// Returns the scenario of a [new cluster](new_cluster).
 pub fn new_cluster_text(servers: u64) -> String {
-    format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{SETUP}")
-}
-
-/// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for
-/// any other scenario. The user did not send them, so they are not shown as theirs.
-pub fn setup_requests(scenario: &Scenario) -> u64 {
-    // The user may have added captions, faults and saved actions, none of which change the count.
-    let requests = scenario.steps.iter().filter(|step| {
-        !step.is_saved_action() && step.directive.action().is_some_and(Action::is_request)
-    });
-    if requests.map(ToString::to_string).eq(SETUP.lines()) {
-        SETUP.lines().count() as u64
-    } else {
-        0
-    }
+    let steps = setup::STEPS;
+    format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{steps}")
 }
 
 /// Copies `run` up to the playhead, without its script.

@@ -70,9 +70,6 @@ pub struct DisplayOptions {
     pub arrows: Vec<CauseArrow>,
     /// Whether to draw the user's client, even if it has sent no request.
     pub has_user_client: bool,
-    /// The number of that client's requests that only prepared the cluster. Its card omits their
-    /// results.
-    pub setup_requests: u64,
     /// The number of writes that came before a crash, after which the logs have a line.
     pub writes_before_crash: Option<u64>,
     /// Whether the drawing is a figure, in which only the servers take input.

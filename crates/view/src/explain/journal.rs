@@ -4,14 +4,14 @@
 //! the labels of the cluster view, it is in the present tense.
 
 use raftworks_scenario::significant::JournalLine;
-use raftworks_scenario::{JoinStage, RequestStage, Run, RunAction, SignificantEvent};
+use raftworks_scenario::{JoinStage, RequestStage, Run, SignificantEvent};
 use raftworks_sim::{
-    Action, ClientId, ClusterSettings, CommandKind, CommandResult, Invocation, ServerId,
-    StepDownReason, Time,
+    Action, ClientId, ClusterSettings, CommandResult, Invocation, ServerId, StepDownReason, Time,
 };
 
 use crate::describe::{self, MAX_QUOTED_CHARS, capitalize, is_reverse};
 use crate::markup::shorten;
+use crate::setup::is_new_cluster;
 use crate::{about_servers, t};
 
 /// A line of the history, as it is shown.
@@ -27,31 +27,30 @@ pub struct Line {
     pub count: u32,
     /// Whether the line gives the outcome of a request.
     pub is_outcome: bool,
+    /// Whether the line is about a request of the user.
+    is_from_user: bool,
 }
 
 /// Returns the first `end` lines of the journal of `run`, newest first.
 ///
-/// It omits the first `setup_requests` requests of the user's client, which the user did not send.
-pub fn lines(run: &Run, end: usize, setup_requests: u64) -> impl Iterator<Item = Line> {
-    (0..end)
-        .rev()
-        .filter_map(move |index| line(run, index, setup_requests))
+/// It omits the writes that prepare a new cluster.
+pub fn lines(run: &Run, end: usize) -> impl Iterator<Item = Line> {
+    (0..end).rev().filter_map(move |index| line(run, index))
 }
 
 /// Returns the last line before the playhead, for views that have no room for the list.
 pub fn newest_line(run: &Run) -> Option<String> {
-    let newest = lines(run, run.journal().lines_before(run.moment()), 0).next()?;
+    let newest = lines(run, run.journal().lines_before(run.moment())).next()?;
     Some(t!("journal-newest", line = newest.text))
 }
 
 /// Returns the [`newest_line`] for a screen reader. It is empty if [`user_requests_since`] reports
 /// that line.
 pub fn spoken_newest_line(run: &Run) -> String {
-    let passed = run.journal().lines_before(run.moment());
-    if passed > 0 && is_about_user_request(run, passed - 1) {
-        return String::new();
+    match lines(run, run.journal().lines_before(run.moment())).next() {
+        Some(newest) if !newest.is_from_user => t!("journal-newest", line = newest.text),
+        _ => String::new(),
     }
-    newest_line(run).unwrap_or_default()
 }
 
 /// Returns the lines about the user's requests from event `moment` up to the playhead, oldest
@@ -59,80 +58,12 @@ pub fn spoken_newest_line(run: &Run) -> String {
 pub fn user_requests_since(run: &Run, moment: u64) -> impl Iterator<Item = String> {
     let journal = run.journal();
     (journal.lines_before(moment)..journal.lines_before(run.moment()))
-        .filter(|index| is_about_user_request(run, *index))
-        .filter_map(|index| Some(line(run, index, 0)?.text))
+        .filter_map(|index| line(run, index))
+        .filter(|line| line.is_from_user)
+        .map(|line| line.text)
 }
 
-/// Returns whether a line is about a request that the user has made or acted on. A script sends its
-/// requests through the user's client, so the client does not tell them apart.
-fn is_about_user_request(run: &Run, index: usize) -> bool {
-    let Some(line) = run.journal().lines().get(index) else {
-        return false;
-    };
-    let SignificantEvent::Request {
-        client, request, ..
-    } = &line.event
-    else {
-        return false;
-    };
-    if run
-        .actions()
-        .iter()
-        .any(|taken| taken.number == line.number)
-    {
-        return true;
-    }
-
-    let history = run.world().history();
-    let Some(record) = history.get_by_sequence(*client, request.sequence()) else {
-        return false;
-    };
-    let wanted = key_and_value(request);
-
-    // A request may wait for earlier ones, and a script may send equal ones. So each press accounts
-    // for only one of the equal requests that follow it.
-    let is_press = |taken: &&RunAction| {
-        taken.number <= record.invoked.event && requested(&taken.action) == Some(wanted)
-    };
-    let sent_since = |event: u64| {
-        let earlier = (0..=record.number)
-            .rev()
-            .map_while(|number| history.get(number));
-        earlier
-            .take_while(move |other| other.invoked.event >= event)
-            .filter(|other| other.client == *client && key_and_value(&other.invocation) == wanted)
-    };
-    let presses = run.actions().iter().rev().filter(is_press);
-    presses
-        .zip(1..)
-        .any(|(press, count)| sent_since(press.number).nth(count).is_none())
-}
-
-/// Returns the key that `action` reads or writes, and the value if it writes.
-fn requested(action: &Action) -> Option<(&str, Option<&str>)> {
-    match action {
-        Action::Write { key, value, .. }
-        | Action::WriteOnce { key, value, .. }
-        | Action::CompareAndSet { key, value, .. } => Some((key, Some(value))),
-        Action::Read { key, .. } | Action::ReadOnce { key, .. } => Some((key, None)),
-        Action::Submit { key, value, .. } => Some((key, value.as_deref())),
-        _ => None,
-    }
-}
-
-fn key_and_value(request: &Invocation) -> (&str, Option<&str>) {
-    let Invocation::Command(command) = request else {
-        return (request.key(), None);
-    };
-    match command.kind() {
-        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
-            (request.key(), Some(value))
-        }
-        CommandKind::Get => (request.key(), None),
-    }
-}
-
-fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {
+fn line(run: &Run, index: usize) -> Option<Line> {
     let all = run.journal().lines();
     let line = all.get(index)?;
 
@@ -144,14 +75,14 @@ fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {
         .get(index + 1)
         .is_some_and(|next| is_way_back(line, next));
 
-    if let SignificantEvent::Request {
-        client, request, ..
-    } = &line.event
-        && *client == ClientId::USER
-        && request.sequence() <= setup_requests
-    {
-        return None;
-    }
+    let is_from_user = match line.event {
+        SignificantEvent::Request {
+            is_from_user: false,
+            ..
+        } if is_new_cluster(run.scenario()) => return None,
+        SignificantEvent::Request { is_from_user, .. } => is_from_user,
+        _ => false,
+    };
 
     let text = event_text(&line.event, is_two_way, &run.scenario().cluster);
     Some(Line {
@@ -160,6 +91,7 @@ fn line(run: &Run, index: usize, setup_requests: u64) -> Option<Line> {
         time: line.time,
         count: line.count,
         is_outcome: is_outcome(&line.event),
+        is_from_user,
     })
 }
 
@@ -244,6 +176,7 @@ fn event_text(event: &SignificantEvent, is_two_way: bool, normal: &ClusterSettin
             client,
             request,
             stage,
+            ..
         } => request_text(*client, request, stage),
         SignificantEvent::TransferTimedOut { leader, target } => {
             t!("journal-transfer-timed-out", leader, target)

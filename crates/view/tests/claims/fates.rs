@@ -81,6 +81,7 @@ impl Writes {
                 client,
                 request: Invocation::Command(command),
                 stage,
+                ..
             } = line
             {
                 let write = (*client, command.sequence());

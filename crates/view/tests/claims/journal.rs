@@ -150,6 +150,7 @@ impl Reports {
                 client,
                 ref request,
                 ref stage,
+                ..
             } => requests::holds(after, client, request, stage),
             SignificantEvent::TransferTimedOut { leader, target } => {
                 // A target that was cut off may still lead an earlier term, which is not a takeover.

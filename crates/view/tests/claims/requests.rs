@@ -40,6 +40,7 @@ pub(crate) fn check(world: &ScenarioWorld, rng: &mut Rng, tally: &mut Tally) {
                 client,
                 request,
                 stage,
+                ..
             } = line
             {
                 tally.check(stage, holds(&fork, *client, request, stage));

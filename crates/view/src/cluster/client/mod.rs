@@ -6,6 +6,7 @@
 mod placement;
 mod wording;
 
+use raftworks_check::history::OperationStatus;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::significant::WriteFate;
 use raftworks_sim::{Address, Client, ClientId, Term};
@@ -21,6 +22,7 @@ use crate::describe::{LabelKind, Tone};
 use crate::markup::svg::Drawing;
 use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
+use crate::setup::is_new_cluster;
 use crate::t;
 
 /// The distance from a card to the mark around it, and to the text in it, in pixels.
@@ -112,15 +114,23 @@ pub(super) enum CardText {
 impl CardText {
     fn new(cx: &Context<'_>, client: &Client, is_shared: bool, is_retrying: bool) -> CardText {
         // With several requests in flight, the card has no room to say which one is retried.
-        let pending = client.in_flight().len();
-        let is_retrying = is_retrying && pending == 1;
+        let is_retrying = is_retrying && client.in_flight().len() == 1;
 
         // A generated request is of interest only after a violation, and on a card of its own.
         if client.is_generated() && (is_shared || cx.world.violations().is_empty()) {
             return CardText::Load { is_retrying };
         }
 
-        if let Some(newest) = client.in_flight().last() {
+        // The writes that prepare a new cluster must not displace those of the user.
+        let has_setup = client.id() == ClientId::USER && is_new_cluster(cx.world.scenario());
+        let is_shown = |sequence| !has_setup || client.is_user_request(sequence);
+
+        let mut in_flight = client
+            .in_flight()
+            .iter()
+            .filter(|request| is_shown(request.invocation.sequence()));
+        if let Some(newest) = in_flight.next_back() {
+            let pending = in_flight.count() + 1;
             let outcome = if pending > 1 {
                 Outcome::SeveralWaiting(pending)
             } else if is_retrying {
@@ -133,35 +143,40 @@ impl CardText {
             return CardText::Request(Request::new(&newest.invocation), outcome);
         }
 
+        // Here, a queued request waits for a write that is not shown.
+        let mut queued = client.queued().map(|request| &request.invocation);
+        if let Some(next) = queued.find(|request| is_shown(request.sequence())) {
+            return CardText::Request(Request::new(next), Outcome::Fixed(t!("drawing-waiting")));
+        }
+
         if client.sequence == 0 || !has_relevant_result(cx, client) {
             return CardText::Name;
         }
-        CardText::of_last_ended(cx.world, client)
+        if is_shown(client.last_ended) {
+            return CardText::of_ended(cx.world, client, client.last_ended);
+        }
+        match client.last_user_request() {
+            Some(sequence) => CardText::of_ended(cx.world, client, sequence),
+            None => CardText::Name,
+        }
     }
 
-    fn of_last_ended(world: &ScenarioWorld, client: &Client) -> CardText {
-        if let Some((invocation, response)) = client.last_completed()
-            && invocation.sequence() == client.last_ended
-        {
-            let outcome = Outcome::of_response(invocation.key(), response);
-            return CardText::Request(Request::new(invocation), outcome);
-        }
-
-        if let Some(fate) = world.fate(client.id(), client.last_ended)
-            && let Some(record) = world
-                .history()
-                .get_by_sequence(client.id(), client.last_ended)
-        {
-            let outcome = Outcome::Fixed(fate_text(fate));
-            return CardText::Request(Request::new(&record.invocation), outcome);
+    fn of_ended(world: &ScenarioWorld, client: &Client, sequence: u64) -> CardText {
+        if let Some(record) = world.history().get_by_sequence(client.id(), sequence) {
+            let request = Request::new(&record.invocation);
+            if let OperationStatus::Completed { outcome, .. } = &record.status {
+                let outcome = Outcome::of_result(record.invocation.key(), outcome);
+                return CardText::Request(request, outcome);
+            }
+            if let Some(fate) = world.fate(client.id(), sequence) {
+                return CardText::Request(request, Outcome::Fixed(fate_text(fate)));
+            }
         }
 
         let is_refused = world
             .side_clients()
             .and_then(|clients| clients.refusal)
-            .is_some_and(|refusal| {
-                (refusal.client, refusal.sequence) == (client.id(), client.last_ended)
-            });
+            .is_some_and(|refusal| (refusal.client, refusal.sequence) == (client.id(), sequence));
         let words = if is_refused {
             t!("drawing-refused")
         } else {
@@ -243,7 +258,7 @@ fn client_name(client: u32) -> String {
 /// Returns whether the last result of an idle `client` belongs on its card.
 fn has_relevant_result(cx: &Context<'_>, client: &Client) -> bool {
     if client.id() == ClientId::USER {
-        return client.sequence > cx.options.setup_requests;
+        return true;
     }
 
     // Where the user sends requests, this card reappears with each partition. A result from before

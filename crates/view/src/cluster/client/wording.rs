@@ -1,6 +1,6 @@
 //! Words a request and its outcome, and shortens them to fit on a card.
 
-use raftworks_sim::{CommandKind, CommandResult, Invocation, ResponseBody};
+use raftworks_sim::{CommandKind, CommandResult, Invocation};
 
 use crate::cluster::text::TextBox;
 use crate::describe::SHORT_KEY_CHARS;
@@ -79,19 +79,12 @@ pub(in crate::cluster) enum Outcome {
 }
 
 impl Outcome {
-    pub(super) fn of_response(key: &str, response: &ResponseBody) -> Outcome {
-        match response {
-            ResponseBody::Value { value, .. } => Outcome::of_read(key, value.as_deref()),
-            ResponseBody::Done { outcome, .. } => match outcome {
-                CommandResult::Value { value } => Outcome::of_read(key, value.as_deref()),
-                CommandResult::Done => Outcome::Fixed(t!("drawing-succeeded")),
-                CommandResult::Mismatch { .. } => Outcome::Fixed(t!("drawing-mismatch")),
-                CommandResult::Expired => Outcome::Fixed(t!("drawing-no-result")),
-            },
-            ResponseBody::NotLeader { .. }
-            | ResponseBody::Overwritten
-            | ResponseBody::Busy
-            | ResponseBody::Failed => Outcome::Fixed(t!("label-failed")),
+    pub(super) fn of_result(key: &str, result: &CommandResult) -> Outcome {
+        match result {
+            CommandResult::Value { value } => Outcome::of_read(key, value.as_deref()),
+            CommandResult::Done => Outcome::Fixed(t!("drawing-succeeded")),
+            CommandResult::Mismatch { .. } => Outcome::Fixed(t!("drawing-mismatch")),
+            CommandResult::Expired => Outcome::Fixed(t!("drawing-no-result")),
         }
     }
 

@@ -303,16 +303,48 @@ fn a_duplicate_is_marked_where_and_while_it_is_known_to_be_skipped() {
 
 #[test]
 fn initial_writes_are_not_attributed_to_the_user() {
-    let mut screen = Screen::new(PHONE, "servers 3; when leader write x=1 to leader", 1_000);
+    let screen = Screen::new(PHONE, "servers 3; when leader write x=1 to leader", 1_000);
     assert_eq!(screen.text("client-0"), "you: x=1 succeeded");
 
-    screen.options.setup_requests = 1;
-    screen.seek(1_100);
+    let mut screen = Screen::new(PHONE, crate::setup::STEPS, 1_000);
     assert_eq!(screen.text("client-0"), "you");
 
     screen.act("write x=2");
     screen.seek(2_000);
     assert_eq!(screen.text("client-0"), "you: x=2 succeeded");
+}
+
+#[test]
+fn the_card_keeps_the_users_request_during_the_initial_writes() {
+    // The initial writes end after the user's, or are canceled.
+    for (actions, first, last) in [
+        ("submit write y=1", "no leader yet", "y=1 succeeded"),
+        (
+            "take-over; submit write y=1",
+            "no leader yet",
+            "y=1 succeeded",
+        ),
+        ("write y=1", "waiting", "y=1 succeeded"),
+    ] {
+        let mut screen = Screen::new(LAPTOP, crate::setup::STEPS, 1);
+        for action in actions.split("; ") {
+            screen.act(action);
+        }
+        assert!(screen.text("client-0").ends_with(first), "{actions}");
+        screen.seek(3_000);
+        assert!(screen.text("client-0").ends_with(last), "{actions}");
+    }
+}
+
+#[test]
+fn a_request_behind_an_initial_write_is_on_the_card() {
+    let text = format!("{}when leader crash 1 2 3 4 5", crate::setup::STEPS);
+    let mut screen = Screen::new(LAPTOP, &text, 1_000);
+    assert!(screen.run.world().clients()[0].current().is_some());
+    assert_eq!(screen.text("client-0"), "you");
+
+    screen.act("write y=1");
+    assert_eq!(screen.text("client-0"), "you: y=1 is waiting");
 }
 
 #[test]

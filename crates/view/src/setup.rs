@@ -1,0 +1,19 @@
+//! The writes that give a new cluster its first entries. The user did not send them, so the history
+//! and the card of the user's client leave them out.
+
+use raftworks_scenario::Scenario;
+use raftworks_sim::Action;
+
+/// The steps of the writes.
+pub(crate) const STEPS: &str = "when leader write x=1 to leader\n\
+                                then when reply write x=2\n\
+                                then when reply write x=3\n";
+
+/// Returns whether [`STEPS`] are the only requests that `scenario` sends. It may have captions,
+/// faults and saved actions as well.
+pub(crate) fn is_new_cluster(scenario: &Scenario) -> bool {
+    let requests = scenario.steps.iter().filter(|step| {
+        !step.is_saved_action() && step.directive.action().is_some_and(Action::is_request)
+    });
+    requests.map(ToString::to_string).eq(STEPS.lines())
+}
