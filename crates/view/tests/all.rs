@@ -12,6 +12,7 @@ mod files;
 mod first_picture;
 mod journal;
 mod links;
+mod long_runs;
 mod pacing;
 mod partition;
 mod recordings;

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use raftworks_scenario::Run;
 use raftworks_sim::Time;
 use raftworks_view::panels::operations::{
-    HistoryDiagram, describe_operation, followed_time_us, seek_target,
+    HistoryDiagram, describe_operation, followed_time_us, operation, seek_target,
 };
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::display_list::DisplayList;
@@ -70,8 +70,7 @@ fn move_highlight(player: &Player, diagram: &Diagram, step: i64) {
         // Start at the last operation that was invoked before the playhead.
         None => player.with(|run, _| run.world().history().len().saturating_sub(1)),
     };
-    let Some(invoked) = player.with(|run, _| Some(run.latest().history().get(number)?.invoked))
-    else {
+    let Some(invoked) = player.with(|run, _| Some(operation(run, number)?.invoked)) else {
         return;
     };
 
@@ -127,7 +126,7 @@ impl Chart for Operations {
     }
 
     fn destination(&self, run: &Run, number: u64, time_us: u64) -> Option<(u64, Selection)> {
-        let client = run.latest().history().get(number)?.client;
+        let client = operation(run, number)?.client;
         let moment = seek_target(run, number, time_us)?;
         Some((moment, Selection::Client(client.0)))
     }

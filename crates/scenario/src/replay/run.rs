@@ -26,6 +26,7 @@
 
 use std::sync::Arc;
 
+use raftworks_check::History;
 use raftworks_check::downtime::Downtime;
 use raftworks_core::{Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
@@ -177,6 +178,13 @@ impl Run {
     #[expect(clippy::missing_panics_doc, reason = "every run records its downtime")]
     pub fn downtime(&self) -> &Downtime {
         self.latest().downtime().expect("enabled in `Run::replay`")
+    }
+
+    /// Returns the history at each checkpoint, and then at the frontier. A history evicts its oldest
+    /// operations, but together they have all of them.
+    pub fn histories(&self) -> impl DoubleEndedIterator<Item = &History> {
+        let earlier = self.checkpoints.iter().map(|world| world.history());
+        earlier.chain([self.latest().history()])
     }
 
     /// Returns the number of events before the playhead.

@@ -5,17 +5,18 @@
 //! at no time during the read, it has no linearization point.
 
 use raftworks_check::OperationRecord;
-use raftworks_check::history::{History, Moment, OperationStatus};
+use raftworks_check::history::{Moment, OperationStatus};
+use raftworks_scenario::Run;
 use raftworks_sim::{CommandKind, CommandResult, Index, Invocation};
 
-/// The successful writes of a history, sorted by key and then in the order of their effects.
+use super::records::operations;
+
+/// The successful writes of a run, sorted by key and then in the order of their effects.
 pub(super) struct Writes<'a> {
     sorted: Vec<Write<'a>>,
     /// The keys with an acknowledged write whose effect is unknown, because logs have diverged or a
     /// forced reconfiguration has lost it. They have no single current value.
     uncertain_keys: Vec<&'a str>,
-    /// Whether the history starts with the run, so that a key without a write is known to be unset.
-    is_complete: bool,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -56,13 +57,10 @@ impl Write<'_> {
 
 impl<'a> Writes<'a> {
     /// Collects the writes that were invoked up to `to_us`.
-    pub(super) fn new(history: &'a History, to_us: u64) -> Writes<'a> {
+    pub(super) fn new(run: &'a Run, to_us: u64) -> Writes<'a> {
         let mut sorted = Vec::new();
         let mut uncertain_keys = Vec::new();
-        for record in history
-            .records()
-            .take_while(|record| record.invoked.time.0 <= to_us)
-        {
+        for record in operations(run).take_while(|record| record.invoked.time.0 <= to_us) {
             sorted.extend(Write::of(record));
 
             let key = record.invocation.key();
@@ -76,7 +74,6 @@ impl<'a> Writes<'a> {
         Writes {
             sorted,
             uncertain_keys,
-            is_complete: history.evicted() == 0,
         }
     }
 
@@ -94,12 +91,12 @@ impl<'a> Writes<'a> {
         if let Some(effect) = &record.effect {
             let position = (effect.at, effect.index);
             let earlier = writes.partition_point(|write| (write.at, write.index) < position);
-            let is_valid = effect.at <= returned && self.ends_with(&writes[..earlier], value);
+            let is_valid = effect.at <= returned && ends_with(&writes[..earlier], value);
             return is_valid.then_some(effect.at.time.0);
         }
 
         let earlier = writes.partition_point(|write| write.at <= record.invoked);
-        if self.ends_with(&writes[..earlier], value) {
+        if ends_with(&writes[..earlier], value) {
             return Some(record.invoked.time.0);
         }
         writes[earlier..]
@@ -138,14 +135,11 @@ impl<'a> Writes<'a> {
         let end = self.sorted.partition_point(|write| write.key <= key);
         Some(&self.sorted[start..end])
     }
+}
 
-    /// Returns whether `value` is known to be current after the first `writes` to a key.
-    fn ends_with(&self, writes: &[Write<'_>], value: Option<&str>) -> bool {
-        match writes.last() {
-            Some(last) => Some(last.value) == value,
-            None => value.is_none() && self.is_complete,
-        }
-    }
+/// Returns whether `value` is current after the first `writes` to a key.
+fn ends_with(writes: &[Write<'_>], value: Option<&str>) -> bool {
+    writes.last().map(|last| last.value) == value
 }
 
 /// Returns the value and the arrival of the response, if `record` is a completed read.

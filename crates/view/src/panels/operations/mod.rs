@@ -6,12 +6,15 @@
 
 mod draw;
 mod linearization;
+mod records;
 
 use linearization::Writes;
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{LinearizabilityResult, OperationRecord};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{CommandResult, Invocation, ResponseBody};
+pub use records::operation;
+use records::operations;
 
 use crate::describe::{client_name, outcome};
 use crate::i18n::time;
@@ -134,7 +137,7 @@ impl HistoryDiagram {
         let us_per_px = to_us.saturating_sub(from_us).max(1) as f64 / width.max(1.0);
         let violating = violating_operations(world);
 
-        for record in world.history().records() {
+        for record in operations(run) {
             let invoked_us = record.invoked.time.0;
             if invoked_us > to_us {
                 break;
@@ -173,16 +176,15 @@ impl HistoryDiagram {
 
         // Skip linearization points if the bars are too dense to show them.
         if (diagram.bars.len() as f64) < width {
-            diagram.find_linearization_points(world, to_us);
+            diagram.find_linearization_points(run, to_us);
         }
         diagram
     }
 
-    fn find_linearization_points(&mut self, world: &ScenarioWorld, to_us: u64) {
-        let history = world.history();
-        let writes = Writes::new(history, to_us);
+    fn find_linearization_points(&mut self, run: &Run, to_us: u64) {
+        let writes = Writes::new(run, to_us);
         for bar in &mut self.bars {
-            let record = history.get(bar.number);
+            let record = operation(run, bar.number);
             bar.linearized_at_us = record.and_then(|record| writes.linearization_point(record));
         }
     }
@@ -269,7 +271,7 @@ pub fn followed_time_us(run: &Run, now_us: u64) -> u64 {
         .and_then(|index| history.get(index));
     let at = match last {
         Some(record) => record.ended(),
-        None => run.latest().history().get(0).map(|first| first.invoked),
+        None => operation(run, 0).map(|first| first.invoked),
     };
     at.map_or(now_us, |at| at.time.0)
 }
@@ -277,7 +279,7 @@ pub fn followed_time_us(run: &Run, now_us: u64) -> u64 {
 /// Returns the position to seek to when operation `number` is clicked: just after its invocation,
 /// its effect or its end, whichever is nearest to `near_us`.
 pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
-    let record = run.latest().history().get(number)?;
+    let record = operation(run, number)?;
     let mut moments = vec![record.invoked];
     moments.extend(record.effect.as_ref().map(|effect| effect.at));
     moments.extend(record.ended());
@@ -290,8 +292,8 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
 
 /// Describes operation `number` in one sentence, for tooltips and screen readers.
 pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
-    let record = run.latest().history().get(number)?;
-    let writes = Writes::new(run.latest().history(), u64::MAX);
+    let record = operation(run, number)?;
+    let writes = Writes::new(run, u64::MAX);
     let point = writes.linearization_point(record);
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
