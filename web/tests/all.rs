@@ -27,6 +27,8 @@ mod keyboard;
 #[cfg(target_arch = "wasm32")]
 mod labs;
 #[cfg(target_arch = "wasm32")]
+mod members;
+#[cfg(target_arch = "wasm32")]
 mod picture;
 #[cfg(target_arch = "wasm32")]
 mod playback;

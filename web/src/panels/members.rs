@@ -1,5 +1,8 @@
 //! The panel that changes the roles of several servers at once, by joint consensus.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, ServerId};
 use raftworks_view::app::commands::UiCommand;
@@ -7,7 +10,8 @@ use raftworks_view::controls::refusal;
 use raftworks_view::describe::capitalize;
 use raftworks_view::explain::health_check::health_note;
 use raftworks_view::panels::members::{
-    MEMBER_ROLES, MemberRole, member_role_name, members, reconfiguration, summary,
+    MEMBER_ROLES, MemberRole, MemberRow, MembersDraft, member_role_name, members, reconfiguration,
+    summary,
 };
 use raftworks_view::t;
 use yew::prelude::*;
@@ -17,13 +21,11 @@ use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
 use crate::player::{Playback, UpdateRate};
 
-type Roles = Vec<(ServerId, MemberRole)>;
-
 /// Whether the user's draft can be applied now.
 #[derive(Default, PartialEq)]
 struct Verdict {
-    /// The command that applies the draft, if it is valid and would not be refused.
-    command: Option<UiCommand>,
+    /// Whether the draft is valid and would not be refused.
+    is_applicable: bool,
     /// The reason for a refusal, or else the health note.
     note: Option<String>,
 }
@@ -36,13 +38,13 @@ impl Verdict {
         }
         Verdict {
             note: health_note(world, &actions),
-            command: Some(UiCommand::Act(actions)),
+            is_applicable: true,
         }
     }
 
     fn refused(reason: String) -> Verdict {
         Verdict {
-            command: None,
+            is_applicable: false,
             note: Some(reason),
         }
     }
@@ -52,19 +54,14 @@ impl Verdict {
 #[component]
 pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| members(run.world()));
-    // The roles that the user has chosen for all servers. Empty before a choice, once applied, and
-    // in another run.
-    let draft = use_state(Roles::new);
-    use_effect_with(ui.player.read(Playback::run_id), {
-        let draft = draft.setter();
-        move |_| draft.set(Roles::new())
+    let draft = use_memo(ui.player.read(Playback::run_id), |_| {
+        RefCell::new(MembersDraft::default())
     });
+    let update = use_force_update();
 
-    // A draft counts only while it has one role per server. Adding a server, or rewinding to before
-    // one was added, makes it void.
-    let is_edited = draft.len() == view.roles.len() && *draft != view.roles;
-    let roles = if is_edited { &*draft } else { &view.roles };
-    let proposal = is_edited.then(|| reconfiguration(roles));
+    let rows = draft.borrow_mut().update(&view);
+    let is_edited = rows.iter().any(|row| row.is_changed());
+    let proposal = is_edited.then(|| reconfiguration(&rows));
     let verdict = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
@@ -76,12 +73,20 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
         },
     );
 
-    let apply = verdict.command.clone().map(|command| {
-        let draft = draft.setter();
-        ui.run.reform(move |_: MouseEvent| {
-            draft.set(Roles::new());
-            command.clone()
+    let apply = verdict.is_applicable.then(|| {
+        let (ui, draft, update) = (ui.clone(), Rc::clone(&draft), update.clone());
+        Callback::from(move |_: MouseEvent| {
+            // During playback, the rows on screen can be a few frames behind the cluster.
+            let view = ui.player.with(|run, _| members(run.world()));
+            if let Ok(action) = reconfiguration(&draft.take().update(&view)) {
+                ui.run.emit(UiCommand::Act(vec![action]));
+            }
+            update.force_update();
         })
+    });
+    let choose = Callback::from(move |(server, role)| {
+        draft.borrow_mut().choose(server, role);
+        update.force_update();
     });
 
     let example = if view.outgoing.is_empty() {
@@ -91,7 +96,8 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     };
     html! {
         <div class="members" data-part="members">
-            { for (0..roles.len()).map(|index| role_picker(roles, index, &draft.setter())) }
+            { for rows.iter().map(|&row| role_picker(row, &choose)) }
+            <p class="quiet" data-part="unapplied">{ is_edited.then_some(t!("panel-members-unapplied")) }</p>
             <div class="control-row">
                 <button
                     type="button"
@@ -112,14 +118,20 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     }
 }
 
-fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Html {
-    let (server, current) = roles[index];
+fn role_picker(row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Html {
+    let server = row.server;
+    let note = row.is_changed().then(|| {
+        let role = member_role_name(row.current);
+        label_id(&t!("panel-member-unapplied", role))
+    });
     let segments = MEMBER_ROLES.map(|role| {
-        let mut changed = roles.clone();
-        changed[index].1 = role;
-        let draft = draft.clone();
-        let onclick = Callback::from(move |_| draft.set(changed.clone()));
-        segment(member_role_name(role), role == current, None, onclick)
+        let onclick = choose.reform(move |_| (server, role));
+        segment(
+            member_role_name(role),
+            role == row.chosen,
+            note.clone(),
+            onclick,
+        )
     });
     html! {
         <div
@@ -128,7 +140,7 @@ fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Ht
             role="group"
             aria-labelledby={label_id(&t!("members-server-new-role", server))}
         >
-            <b translate="no">{ t!("panel-server", server) }</b>
+            <b translate="no">{ t!("panel-server", server) }{ row.is_changed().then_some("*") }</b>
             <div class="segments">{ for segments }</div>
         </div>
     }

@@ -93,6 +93,11 @@ panel-found =
        *[other] { $count } events found
     }
 
+## Members
+
+panel-members-unapplied = * Not applied yet
+panel-member-unapplied = Not applied yet. Current role: { $role }
+
 ## Properties
 
 properties-note = The five guarantees of the Raft paper, and linearizability, up to this moment. Other checks appear here if they fail.

@@ -108,17 +108,69 @@ pub fn members(world: &ScenarioWorld) -> MembersView {
     }
 }
 
-/// Returns the action that gives the servers these `roles`, with majorities as quorums.
+/// A server's row in the form.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct MemberRow {
+    /// The server.
+    pub server: ServerId,
+    /// Its role in the cluster.
+    pub current: MemberRole,
+    /// Its role once the form is applied.
+    pub chosen: MemberRole,
+}
+
+impl MemberRow {
+    /// Returns whether the row has a choice that has not been applied.
+    pub fn is_changed(self) -> bool {
+        self.chosen != self.current
+    }
+}
+
+/// The roles that the user has chosen, and not yet applied. All other rows follow the cluster.
+#[derive(Clone, Debug, Default)]
+pub struct MembersDraft {
+    choices: Vec<(ServerId, MemberRole)>,
+}
+
+impl MembersDraft {
+    /// Replaces the choice for `server`.
+    pub fn choose(&mut self, server: ServerId, role: MemberRole) {
+        self.choices.retain(|&(id, _)| id != server);
+        self.choices.push((server, role));
+    }
+
+    /// Returns the rows for the membership in `view`.
+    ///
+    /// It forgets a choice whose server has that role by now, or no longer exists after a rewind.
+    /// Such a choice has no mark, and would otherwise undo a later change without warning.
+    pub fn update(&mut self, view: &MembersView) -> Vec<MemberRow> {
+        let mut rows = Vec::new();
+        for &(server, current) in &view.roles {
+            let choice = self.choices.iter().find(|(id, _)| *id == server);
+            rows.push(MemberRow {
+                server,
+                current,
+                chosen: choice.map_or(current, |&(_, role)| role),
+            });
+        }
+
+        let changed = rows.iter().filter(|row| row.is_changed());
+        self.choices = changed.map(|row| (row.server, row.chosen)).collect();
+        rows
+    }
+}
+
+/// Returns the action that gives each server its chosen role, with majorities as quorums.
 ///
 /// # Errors
 ///
 /// Returns a message if the configuration is invalid.
-pub fn reconfiguration(roles: &[(ServerId, MemberRole)]) -> Result<Action, String> {
+pub fn reconfiguration(rows: &[MemberRow]) -> Result<Action, String> {
     let mut members = MemberSettings::default();
-    for &(id, role) in roles {
-        match role {
-            MemberRole::Voter => members.voters.push(id),
-            MemberRole::Learner => members.learners.push(id),
+    for row in rows {
+        match row.chosen {
+            MemberRole::Voter => members.voters.push(row.server),
+            MemberRole::Learner => members.learners.push(row.server),
             MemberRole::NonMember => {}
         }
     }
@@ -163,6 +215,9 @@ pub fn member_role_name(role: MemberRole) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_scenario::Run;
+    use raftworks_sim::Time;
+
     use super::*;
     use crate::run_of;
 
@@ -173,9 +228,57 @@ mod tests {
         let view = members(run.world());
         assert_eq!(view.roles[3], (ServerId(4), MemberRole::Learner));
         assert_eq!(view.roles[4], (ServerId(5), MemberRole::NonMember));
-        let action = reconfiguration(&view.roles).unwrap();
+        let rows = MembersDraft::default().update(&view);
+        let action = reconfiguration(&rows).unwrap();
         assert_eq!(action.to_string(), "reconfigure 1 2 3 learners 4");
         assert!(summary(&view).ends_with("resets both quorums to a majority."));
-        assert!(reconfiguration(&view.roles[3..]).is_err());
+        assert!(reconfiguration(&rows[3..]).is_err());
+    }
+
+    /// Returns the marked servers and the action of the form at a time.
+    fn form_at(draft: &mut MembersDraft, run: &mut Run, time_ms: u64) -> (Vec<u64>, String) {
+        run.seek_time(Time(time_ms * 1_000));
+        let rows = draft.update(&members(run.world()));
+        let marked = rows.iter().filter(|row| row.is_changed());
+        (
+            marked.map(|row| row.server.0).collect(),
+            reconfiguration(&rows).unwrap().to_string(),
+        )
+    }
+
+    #[test]
+    fn rows_without_a_choice_follow_the_cluster() {
+        let mut run = run_of("at 1s add server\nat 3s remove 4\n", 0);
+        let mut draft = MembersDraft::default();
+        draft.choose(ServerId(2), MemberRole::NonMember);
+
+        // The last two times are reached by rewinding.
+        for (time_ms, voters) in [
+            (900, "1 3 4 5"),
+            (2_900, "1 3 4 5 6"),
+            (5_000, "1 3 5 6"),
+            (2_900, "1 3 4 5 6"),
+            (900, "1 3 4 5"),
+        ] {
+            let expected = (vec![2], format!("reconfigure {voters}"));
+            assert_eq!(form_at(&mut draft, &mut run, time_ms), expected);
+        }
+    }
+
+    #[test]
+    fn a_choice_that_has_lost_its_mark_does_not_return() {
+        let mut run = run_of("at 1s remove 4\nat 3s add learner 4\nat 5s add server\n", 0);
+        let mut draft = MembersDraft::default();
+
+        draft.choose(ServerId(4), MemberRole::NonMember);
+        assert_eq!(form_at(&mut draft, &mut run, 900).0, [4]);
+        assert!(form_at(&mut draft, &mut run, 2_900).0.is_empty());
+        let unchanged = (Vec::new(), "reconfigure 1 2 3 5 6 learners 4".to_owned());
+        assert_eq!(form_at(&mut draft, &mut run, 7_000), unchanged);
+
+        draft.choose(ServerId(6), MemberRole::Learner);
+        assert_eq!(form_at(&mut draft, &mut run, 7_000).0, [6]);
+        assert!(form_at(&mut draft, &mut run, 4_900).0.is_empty());
+        assert_eq!(form_at(&mut draft, &mut run, 7_000), unchanged);
     }
 }
