@@ -7,6 +7,7 @@ mod course;
 mod demonstrations;
 mod documents;
 mod elections;
+mod expectations;
 mod figures;
 mod files;
 mod first_picture;

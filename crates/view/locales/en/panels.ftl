@@ -98,6 +98,12 @@ panel-found =
 panel-members-unapplied = * Not applied yet
 panel-member-unapplied = Not applied yet. Current role: { $role }
 
+## Expectations
+
+panel-unmet = Line { $line } is not met:
+panel-unmet-actual = At { $time }: { $actual }.
+panel-unmet-list = Unmet expectations
+
 ## Properties
 
 properties-note = The five guarantees of the Raft paper, and linearizability, up to this moment. Other checks appear here if they fail.

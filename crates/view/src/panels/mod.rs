@@ -8,9 +8,11 @@
 //! - `inspector`: the fields of the selected server, message or client.
 //! - `members`: the cluster's membership.
 //! - `properties`: safety properties.
+//! - `expectations`: the scenario's `expect` lines that have failed.
 //! - `virtual_list`: scrolling of long lists.
 
 pub mod events;
+pub mod expectations;
 pub mod inspector;
 pub mod members;
 pub mod operations;

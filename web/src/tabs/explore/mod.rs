@@ -34,37 +34,42 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
     let is_untouched = *use_player(&ui.player, |_, run, _| run.actions().is_empty());
 
     html! {
-        if let Some(panel) = panel {
-            <section
-                ref={section}
-                key={panel.key()}
-                class="open-panel"
-                data-panel={panel.key()}
-                tabindex="-1"
-                aria-labelledby={label_id(t!("player-panel"))}
-            >
-                { panel_title(ui, panel) }
-                { panel_body(ui, panel) }
-            </section>
-            if is_free_play && panel == Panel::Controls {
-                <panels::NewestLine ..ui.clone() />
+        <>
+            if ui.is_sandbox() {
+                <panels::UnmetExpectations ..ui.clone() />
             }
-        } else {
-            if is_free_play {
-                <div class={classes!("free-play", is_untouched.then_some("is-untouched"))}>
-                    <panels::Faults ..ui.clone() />
-                    <panels::LatestRun player={ui.player.clone()} />
-                    <p class="quiet" data-part="fault-hint">{ t!("faults-hint") }</p>
-                    <h2>{ t!("player-history") }</h2>
-                    <panels::History ..ui.clone() />
+            if let Some(panel) = panel {
+                <section
+                    ref={section}
+                    key={panel.key()}
+                    class="open-panel"
+                    data-panel={panel.key()}
+                    tabindex="-1"
+                    aria-labelledby={label_id(t!("player-panel"))}
+                >
+                    { panel_title(ui, panel) }
+                    { panel_body(ui, panel) }
+                </section>
+                if is_free_play && panel == Panel::Controls {
+                    <panels::NewestLine ..ui.clone() />
+                }
+            } else {
+                if is_free_play {
+                    <div class={classes!("free-play", is_untouched.then_some("is-untouched"))}>
+                        <panels::Faults ..ui.clone() />
+                        <panels::LatestRun player={ui.player.clone()} />
+                        <p class="quiet" data-part="fault-hint">{ t!("faults-hint") }</p>
+                        <h2>{ t!("player-history") }</h2>
+                        <panels::History ..ui.clone() />
+                    </div>
+                }
+                <div ref={section} class="column-foot" tabindex="-1">
+                    <PropertyChip ..ui.clone() />
+                    <WhyOrHint ..ui.clone() />
+                    { panel_links(ui) }
                 </div>
             }
-            <div ref={section} class="column-foot" tabindex="-1">
-                <PropertyChip ..ui.clone() />
-                <WhyOrHint ..ui.clone() />
-                { panel_links(ui) }
-            </div>
-        }
+        </>
     }
 }
 
