@@ -102,6 +102,17 @@ pub(crate) fn plotted_medians(chart: &Chart) -> Vec<f64> {
         .collect()
 }
 
+/// Returns the height of the dot at which the mark of a sweep chart crosses the median line.
+pub(crate) fn marked_median(chart: &Chart) -> f64 {
+    let mark = elements(&chart.drawing, "line class=\"guide\"")[0];
+    let (_, line) = chart.drawing.split_once("curve is-yours").unwrap();
+    let index = elements(line, "circle")
+        .iter()
+        .position(|dot| attribute_text(dot, "cx") == attribute_text(mark, "x1"))
+        .expect("a dot on the mark");
+    plotted_medians(chart)[index]
+}
+
 /// Returns the SVG elements whose markup starts with `start`, such as `line class="grid"`.
 fn elements<'a>(drawing: &'a str, start: &str) -> Vec<&'a str> {
     drawing

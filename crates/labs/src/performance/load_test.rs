@@ -138,6 +138,16 @@ impl LoadLevel {
 }
 
 impl LoadReport {
+    /// Adds the level that `trials` measured at `rate`, in place of any other at that rate.
+    pub(super) fn insert(&mut self, rate: u64, trials: &[Trial]) {
+        let unloaded_ms = self.levels[0].latency_ms.quantile(0.5);
+        let inserted = LoadLevel::new(rate, trials, unloaded_ms);
+
+        self.levels.retain(|level| level.rate != rate);
+        let position = self.levels.partition_point(|level| level.rate < rate);
+        self.levels.insert(position, inserted);
+    }
+
     /// Returns the last level before latency or throughput first degrades.
     pub fn last_below_knee(&self) -> Option<&LoadLevel> {
         self.levels

@@ -267,7 +267,7 @@ impl Question for PerformanceQuestion {
     fn answer(&self, results: &[Vec<Trial>]) -> Answer {
         let (baseline_results, curve_results) = results.split_at(self.baseline.series().len());
         let charted = match &self.curve {
-            Curve::Load(test) => load_answer(test, self.rate, curve_results),
+            Curve::Load(test) => load_answer(test, curve_results, self.rate, &baseline_results[0]),
             Curve::Sweep { label, values } => sweep_answer(label, values, curve_results),
         };
 
@@ -289,11 +289,16 @@ impl Question for PerformanceQuestion {
     }
 }
 
-fn load_answer(test: &LoadTest, rate: u64, results: &[Vec<Trial>]) -> Answer {
-    let report = test.report(results);
+/// Charts the fixed rates of `test`, and the user's `rate` from the trials behind the headline.
+fn load_answer(test: &LoadTest, results: &[Vec<Trial>], rate: u64, trials: &[Trial]) -> Answer {
+    let mut report = test.report(results);
     if report.failure.is_some() {
         return Answer::default();
     }
+
+    // The knee is found first, because the user's rate may be more than the client can offer.
+    let knee = report.describe();
+    report.insert(rate, trials);
 
     let rows = report
         .levels
@@ -301,7 +306,7 @@ fn load_answer(test: &LoadTest, rate: u64, results: &[Vec<Trial>]) -> Answer {
         .map(|level| row(level.rate.to_string(), level.throughput, &level.latency_ms))
         .collect();
     Answer {
-        details: vec![report.describe()],
+        details: vec![knee],
         tables: vec![table(t!("field-load"), rows)],
         chart: Some(Box::new(move |size| report.chart(Some(rate), size))),
         ..Answer::default()

@@ -1,13 +1,18 @@
 //! Checks the measurements against latencies and limits that can be calculated by hand.
 
+use std::collections::BTreeSet;
+
 use raftworks_scenario::Scenario;
 
 use super::benchmark::{Benchmark, BenchmarkReport};
 use super::bottleneck::{Cost, Speedup, halved_costs};
 use super::form;
-use super::load_test::LoadTest;
-use crate::chart_reader::{SIZE, plotted_medians};
+use super::load_test::{LoadTest, RATES};
+use crate::chart_reader::{SIZE, marked_median, plotted_medians};
+use crate::experiment::charts::AxisUnit;
+use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
+use crate::experiment::statistics::Sample;
 use crate::experiment::variant::ScenarioVariant;
 use crate::experiment::{Trial, run_all};
 use crate::form::Answer;
@@ -182,6 +187,62 @@ fn the_chart_marks_the_users_load_where_the_axis_has_it() {
     );
     assert!(at_20.contains("your load: 20"));
     assert!(!drawing(60).contains("your load"));
+}
+
+#[test]
+fn the_users_load_is_a_point_of_the_chart_the_table_and_the_csv() {
+    let slow = "round-trip=30ms";
+    // With this round trip, the client cannot offer the fixed rates above 2,000 requests/s.
+    let far = "round-trip=150ms&apply=10us";
+    for (settings, fixed_rates, loads) in [
+        ("", 10, &[10, 11, 200, 750, 1_300, 10_000][..]),
+        (slow, 10, &[1_400]),
+        (far, 8, &[2_500, 5_000, 9_999]),
+    ] {
+        // The series of the fixed rates come last, and do not depend on the load.
+        let series = form().question(settings).unwrap().series();
+        let fixed = run_all(&series[series.len() - RATES.len()..]);
+
+        for &load in loads {
+            let question = form().question(&format!("{settings}&load={load}")).unwrap();
+            let series = question.series();
+            let measured = series[0].run();
+            let median_ms = Sample::of(&measured).quantile(0.5);
+
+            // The series with halved costs are not charted.
+            let mut results = vec![measured; series.len() - RATES.len()];
+            results.extend(fixed.iter().cloned());
+            let answer = question.answer(&results);
+
+            let mut rates: BTreeSet<u64> = RATES[..fixed_rates].iter().copied().collect();
+            rates.insert(load);
+            let listed: Vec<u64> = column(&answer, 0).iter().map(|rate| *rate as u64).collect();
+            assert_eq!(listed, Vec::from_iter(rates), "{settings}");
+            assert_charted(&answer, load, median_ms);
+        }
+    }
+}
+
+/// Asserts that every part of `answer` that states the median at `load` agrees with `median_ms`.
+fn assert_charted(answer: &Answer, load: u64, median_ms: f64) {
+    let table = &answer.tables[0];
+    let index = table
+        .rows
+        .iter()
+        .position(|row| row[0] == load.to_string())
+        .unwrap();
+    assert_eq!(table.rows[index][2], number(median_ms));
+    let csv = table.to_csv();
+    let fields: Vec<&str> = csv.lines().nth(index + 1).unwrap().split(',').collect();
+    assert_eq!(fields[..3], table.rows[index][..3]);
+
+    if let Some((_, median)) = answer.headline.split_once("the median latency is ") {
+        assert_eq!(median, AxisUnit::Milliseconds.format(median_ms) + ".");
+    }
+
+    let chart = answer.chart.as_ref().unwrap()(SIZE);
+    assert!(chart.drawing.contains(&format!("your load: {load}<")));
+    assert_close(&[marked_median(&chart)], &[median_ms]);
 }
 
 #[test]
