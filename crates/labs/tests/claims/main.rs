@@ -5,6 +5,7 @@
 
 mod clusters;
 mod crdt;
+mod crdt_totals;
 mod cryptography;
 mod failover;
 mod measurements;

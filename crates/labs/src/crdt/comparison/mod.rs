@@ -89,6 +89,16 @@ impl SystemHistory {
             .count()
     }
 
+    /// Returns the number of requests that changed the value, but never received a response.
+    pub(super) fn accepted_unanswered(&self) -> usize {
+        self.requests
+            .iter()
+            .filter(|request| request.responded_at.is_none())
+            .filter_map(|request| request.execution.as_ref())
+            .filter(|execution| execution.response.accepted)
+            .count()
+    }
+
     /// Returns the value that `server` displayed at `time`.
     pub fn value_at(&self, server: ServerId, time: Time) -> Option<i64> {
         self.values

@@ -22,15 +22,15 @@ pub struct PartitionPeriod {
     pub sides: Vec<Vec<ServerId>>,
 }
 
-/// Results of the requests sent on one side of a partition while it lasted. Each request is
-/// counted once, however late its response, so both systems have the same total.
+/// Results of some requests, such as those sent on one side of a partition while it lasted. Each
+/// request is counted once, however late its response, so both systems have the same total.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RequestCounts {
     /// Number of requests that succeeded.
     pub accepted: usize,
     /// Number of requests that the application rejected.
     pub rejected: usize,
-    /// Number of accepted or rejected requests whose response came after the partition healed.
+    /// Number of requests that were sent before the partition healed, and answered afterward.
     pub after_healing: usize,
     /// Number of requests that have no response yet.
     pub pending: usize,
@@ -162,53 +162,63 @@ impl CrdtComparison {
             _ => return Vec::new(),
         };
 
-        partition
-            .sides
-            .iter()
-            .map(|side| {
-                let counts = self
-                    .histories
-                    .each_ref()
-                    .map(|history| count_requests(history, partition, now, side));
-                (side.as_slice(), counts)
-            })
-            .collect()
+        let mut sides = Vec::new();
+        for side in &partition.sides {
+            let counts = self.count_requests(now, &|request| {
+                side.contains(&request.server) && partition.contains(request.sent_at)
+            });
+            sides.push((side.as_slice(), counts));
+        }
+        sides
+    }
+
+    /// Counts the selected requests of both systems as of `now`.
+    pub(in crate::crdt) fn count_requests(
+        &self,
+        now: Time,
+        is_selected: &dyn Fn(&RequestRecord) -> bool,
+    ) -> [RequestCounts; 2] {
+        let healed_at = self.partition.as_ref().and_then(|period| period.until);
+        self.histories.each_ref().map(|history| {
+            let mut counts = RequestCounts::default();
+            for request in &history.requests {
+                if request.sent_at < now && is_selected(request) {
+                    counts.add(request, now, healed_at);
+                }
+            }
+            counts
+        })
+    }
+}
+
+impl PartitionPeriod {
+    /// Returns whether the network was partitioned at `time`.
+    pub(in crate::crdt) fn contains(&self, time: Time) -> bool {
+        self.from <= time && self.until.is_none_or(|end| time < end)
+    }
+}
+
+impl RequestCounts {
+    fn add(&mut self, request: &RequestRecord, now: Time, healed_at: Option<Time>) {
+        let Some(response) = request.response_by(now) else {
+            self.pending += 1;
+            return;
+        };
+
+        if response.accepted {
+            self.accepted += 1;
+        } else {
+            self.rejected += 1;
+        }
+        if healed_at.is_some_and(|at| request.sent_at < at && request.responded_at > Some(at)) {
+            self.after_healing += 1;
+        }
+        self.max_latency_us = self.max_latency_us.max(latency_us(request));
     }
 }
 
 fn latency_us(request: &RequestRecord) -> Option<u64> {
     Some(request.responded_at?.0 - request.sent_at.0)
-}
-
-fn count_requests(
-    history: &SystemHistory,
-    partition: &PartitionPeriod,
-    now: Time,
-    side: &[ServerId],
-) -> RequestCounts {
-    let until = partition.until.map_or(now, |until| until.min(now));
-    let sent = history.requests.iter().filter(|request| {
-        side.contains(&request.server) && (partition.from..until).contains(&request.sent_at)
-    });
-
-    let mut counts = RequestCounts::default();
-    for request in sent {
-        let Some(response) = request.response_by(now) else {
-            counts.pending += 1;
-            continue;
-        };
-
-        if response.accepted {
-            counts.accepted += 1;
-        } else {
-            counts.rejected += 1;
-        }
-        if partition.until.is_some() && request.responded_at > partition.until {
-            counts.after_healing += 1;
-        }
-        counts.max_latency_us = counts.max_latency_us.max(latency_us(request));
-    }
-    counts
 }
 
 pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {

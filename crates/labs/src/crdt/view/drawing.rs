@@ -10,11 +10,14 @@ use raftworks_sim::ServerId;
 use raftworks_view::markup::number::tenths;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 
-use super::{ComparisonCell, ComparisonView, SystemView};
+use super::{ComparisonCell, ComparisonView, SystemView, server_names};
 use crate::experiment::charts::Chart;
+use crate::t;
 
 /// Target number of servers to draw. In larger clusters, each side shows only its first few.
 const MAX_SERVERS: usize = 9;
+/// Number of sides beyond which their responses have no room, and are only in the table.
+const MAX_LABELED_SIDES: usize = 3;
 /// Width and height in pixels at which one system is drawn at scale 1.
 const REFERENCE_SIZE: (f64, f64) = (400.0, 520.0);
 /// Radius of a server at scale 1, in pixels.
@@ -112,14 +115,20 @@ struct Ring {
 impl Area {
     fn draw(&self, system: &SystemView, is_partitioned: bool, drawing: &mut Drawing) {
         let sides = shown_sides(system);
-        let ring = self.ring(sides.iter().map(|side| side.len()).sum());
+        let has_responses = sides.len() <= MAX_LABELED_SIDES;
+        let extra_lines = if has_responses {
+            sides.len().saturating_sub(2)
+        } else {
+            0
+        };
+        let ring = self.ring(sides.iter().map(|side| side.len()).sum(), extra_lines);
 
         self.draw_title(system.name, drawing);
         let borders = ring.draw_servers(&sides, drawing);
         if is_partitioned {
             drawing.path("divides", &partition_path(&borders, ring.center), None);
         }
-        if sides.len() == 2 {
+        if has_responses {
             self.draw_responses(system, &ring, drawing);
         }
     }
@@ -131,10 +140,20 @@ impl Area {
             .clamp(MIN_SCALE, MAX_SCALE)
     }
 
-    /// Returns the largest ring of `servers` that leaves space for the text above and below it.
-    fn ring(&self, servers: usize) -> Ring {
+    fn response_font(&self) -> f64 {
+        (15.0 * self.scale()).max(13.0)
+    }
+
+    fn line_height(&self) -> f64 {
+        1.25 * self.response_font()
+    }
+
+    /// Returns the largest ring of `servers` that leaves space for the text above and below it,
+    /// and for `extra_lines` further responses below.
+    fn ring(&self, servers: usize, extra_lines: usize) -> Ring {
+        let middle = (self.height - extra_lines as f64 * self.line_height()) / 2.0;
         let server_radius = (SERVER_RADIUS * self.scale()).max(MIN_SERVER_RADIUS);
-        let free = self.height / 2.0 - TEXT_HEIGHT - server_radius;
+        let free = middle - TEXT_HEIGHT - server_radius;
         let radius = (self.width * RING_WIDTH_SHARE)
             .min(self.height * RING_HEIGHT_SHARE)
             .min(free)
@@ -145,9 +164,7 @@ impl Area {
         let touching_radius = radius * (step / 2.0).sin();
 
         Ring {
-            center: self
-                .corner
-                .offset(self.width / 2.0, self.height / 2.0 + 10.0),
+            center: self.corner.offset(self.width / 2.0, middle + 10.0),
             radius,
             server_radius: server_radius.min(touching_radius * 0.95),
             step,
@@ -161,22 +178,31 @@ impl Area {
         drawing.text("world", at, font_size, Anchor::Start, title);
     }
 
-    /// Draws the first side's response above the ring, and the second side's below it.
+    /// Draws the first side's response above the ring, and those of the other sides below it.
     fn draw_responses(&self, system: &SystemView, ring: &Ring, drawing: &mut Drawing) {
         let scale = self.scale();
         let edge = ring.radius + ring.server_radius;
-        let baselines = [-edge - 10.0 * scale, edge + 10.0 + 14.0 * scale];
-        let font_size = (15.0 * scale).max(13.0);
+        let below = edge + 10.0 + 14.0 * scale;
+        let baselines: [f64; MAX_LABELED_SIDES] =
+            [-edge - 10.0 * scale, below, below + self.line_height()];
 
-        for (response, baseline) in system.responses.iter().zip(baselines) {
+        for (index, response) in system.responses.iter().enumerate() {
             let Some(response) = response else { continue };
+
+            // If several sides share the space below the ring, their lines name them.
+            let text = if index > 0 && system.sides.len() > 2 {
+                let servers = server_names(system.sides[index].iter().map(|(id, _)| *id));
+                t!("crdt-side-responses", servers, summary = response.text)
+            } else {
+                response.text.clone()
+            };
             let class = if response.is_violation {
                 "response is-bad"
             } else {
                 "response"
             };
-            let at = ring.center.offset(0.0, baseline);
-            drawing.text(class, at, font_size, Anchor::Middle, &response.text);
+            let at = ring.center.offset(0.0, baselines[index]);
+            drawing.text(class, at, self.response_font(), Anchor::Middle, text);
         }
     }
 }

@@ -50,7 +50,7 @@ pub struct SystemView {
     pub name: &'static str,
     /// Each server's ID and value, grouped by side of the partition.
     pub sides: Vec<Vec<(ServerId, ComparisonCell)>>,
-    /// A summary of the responses on each side of the partition, or `None` if it has no requests.
+    /// A summary of each side's requests since the partition began, or `None` if it has none.
     pub responses: Vec<Option<ComparisonCell>>,
 }
 
@@ -132,7 +132,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         .partition
         .as_ref()
         .filter(|period| period.from <= now);
-    let is_partitioned = partition.is_some_and(|period| period.until.is_none_or(|end| now < end));
+    let is_partitioned = partition.is_some_and(|period| period.contains(now));
     let has_overpaid = comparison.app == ExampleApp::Bank
         && !conflicting_servers(comparison, CRDTS, now).is_empty();
 
@@ -176,20 +176,42 @@ fn system_view(comparison: &CrdtComparison, system: usize, now: Time) -> SystemV
         sides.push(servers.collect());
     }
 
-    let conflicting = conflicting_servers(comparison, system, now);
-    let mut responses = Vec::new();
-    for (side, counts) in comparison.counts_at(now) {
-        let is_violation = side.iter().any(|id| conflicting.contains(id));
-        let summary =
-            summarize_responses(counts[system], |count| request_count(comparison.app, count));
-        responses.push(summary.map(|text| ComparisonCell { text, is_violation }));
-    }
-
     SystemView {
         name: [t!("crdt-with-raft"), t!("crdt-with-crdts")][system],
         sides,
-        responses,
+        responses: side_responses(comparison, system, now),
     }
+}
+
+fn side_responses(
+    comparison: &CrdtComparison,
+    system: usize,
+    now: Time,
+) -> Vec<Option<ComparisonCell>> {
+    let Some(partition) = &comparison.partition else {
+        return Vec::new();
+    };
+
+    let conflicting = conflicting_servers(comparison, system, now);
+    let mut responses = Vec::new();
+    for side in &partition.sides {
+        // The count continues after healing, as the values of the servers do.
+        let counts = comparison.count_requests(now, &|request| {
+            side.contains(&request.server) && request.sent_at >= partition.from
+        });
+        let summary =
+            summarize_responses(counts[system], |count| request_count(comparison.app, count));
+
+        let is_violation = side.iter().any(|id| conflicting.contains(id));
+        responses.push(summary.map(|text| ComparisonCell { text, is_violation }));
+    }
+    responses
+}
+
+/// Lists servers by name, such as "S1, S2".
+fn server_names(servers: impl Iterator<Item = ServerId>) -> String {
+    let names: Vec<String> = servers.map(|id| format!("S{id}")).collect();
+    names.join(", ")
 }
 
 /// Returns the servers on each side of the partition, or one group of all servers if there is no
@@ -217,7 +239,7 @@ fn conflicting_servers(comparison: &CrdtComparison, system: usize, now: Time) ->
         .collect()
 }
 
-/// Accounts for every request on one side of the partition. Returns `None` if there are none.
+/// Accounts for every request in `counts`. Returns `None` if there are none.
 ///
 /// `first_count` words the first number, so that it can say what is counted.
 fn summarize_responses(

@@ -1,10 +1,11 @@
 //! The final results of a comparison: one sentence, and a table.
 
 use raftworks_check::LinearizabilityResult;
+use raftworks_sim::Time;
 use raftworks_view::i18n;
 
-use super::{ComparisonCell, RAFT, app_texts, summarize_responses, value_cell};
-use crate::crdt::comparison::{CrdtComparison, RequestCounts, SystemHistory};
+use super::{ComparisonCell, RAFT, app_texts, server_names, summarize_responses, value_cell};
+use crate::crdt::comparison::{CrdtComparison, RequestCounts, RequestRecord, SystemHistory};
 use crate::t;
 
 /// A table row that compares the two systems.
@@ -45,22 +46,10 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     let values = reports.map(|report| value_cell(comparison.app, report.final_value));
     let mut rows = vec![row(texts.invariant, invariant), row(texts.value, values)];
 
-    for (side, counts) in comparison.counts() {
-        let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
-        let servers = names.join(", ");
-        let responses = counts.map(responses).map(cell);
-        let latencies = counts.map(|counts| duration(counts.max_latency_us));
-        rows.push(row(&t!("crdt-side-requests", servers), responses));
-        rows.push(row(t!("crdt-side-latency"), latencies));
-    }
-
-    let unanswered = comparison
-        .histories
-        .each_ref()
-        .map(SystemHistory::unanswered);
-    if unanswered != [0, 0] {
-        let counts = unanswered.map(|count| cell(Some(count.to_string())));
-        rows.push(row(t!("crdt-unanswered"), counts));
+    rows.extend(request_rows(comparison));
+    let histories = comparison.histories.each_ref();
+    if histories.iter().any(|history| history.unanswered() > 0) {
+        rows.push(row(t!("crdt-unanswered"), histories.map(unanswered)));
     }
 
     let catch_up = reports.map(|report| match report.catch_up_us {
@@ -77,6 +66,63 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     rows.push(row(t!("crdt-converged"), converged));
     rows.push(row(t!("crdt-linearizable"), linearizable));
     rows
+}
+
+/// Returns rows that count each request exactly once, so that they explain the final value.
+fn request_rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
+    let Some(partition) = &comparison.partition else {
+        return Vec::from_iter(request_row(comparison, t!("crdt-requests"), &|_| true));
+    };
+
+    let mut rows = Vec::new();
+    rows.extend(request_row(
+        comparison,
+        t!("crdt-requests-before"),
+        &|request| request.sent_at < partition.from,
+    ));
+
+    for (side, counts) in comparison.counts() {
+        let servers = server_names(side.iter().copied());
+        let responses = counts.map(responses).map(cell);
+        let latencies = counts.map(|counts| duration(counts.max_latency_us));
+        rows.push(row(&t!("crdt-side-requests", servers), responses));
+        rows.push(row(t!("crdt-side-latency"), latencies));
+    }
+
+    // A spare server, or one that was added later, is on no side.
+    let on_a_side = partition.sides.concat();
+    rows.extend(request_row(
+        comparison,
+        t!("crdt-requests-elsewhere"),
+        &|request| partition.contains(request.sent_at) && !on_a_side.contains(&request.server),
+    ));
+    rows.extend(request_row(
+        comparison,
+        t!("crdt-requests-after"),
+        &|request| partition.until.is_some_and(|end| request.sent_at >= end),
+    ));
+    rows
+}
+
+/// Returns the row of the selected requests, unless there are none.
+fn request_row(
+    comparison: &CrdtComparison,
+    name: &str,
+    is_selected: &dyn Fn(&RequestRecord) -> bool,
+) -> Option<ComparisonRow> {
+    let counts = comparison.count_requests(Time(u64::MAX), is_selected);
+    if counts[RAFT] == RequestCounts::default() {
+        return None;
+    }
+    Some(row(name, counts.map(responses).map(cell)))
+}
+
+fn unanswered(history: &SystemHistory) -> ComparisonCell {
+    let count = history.unanswered();
+    cell(Some(match history.accepted_unanswered() {
+        0 => count.to_string(),
+        applied => t!("crdt-took-effect", count, applied),
+    }))
 }
 
 fn responses(counts: RequestCounts) -> Option<String> {
