@@ -397,6 +397,12 @@ impl World {
             .map_or(0, TransportSecurity::key_rotations)
     }
 
+    /// Returns the generation of the keys that an attacker has stolen from `server`, if any. They
+    /// are the current keys if it equals [`Self::key_rotations`].
+    pub fn stolen_key_generation(&self, server: ServerId) -> Option<u32> {
+        self.network.security()?.stolen_key_generation(server)
+    }
+
     /// Returns whether an attacker has injected a message or is set up to alter messages.
     pub fn is_attacked(&self) -> bool {
         self.network

@@ -84,6 +84,10 @@ fn servers() -> Vec<LegendEntry> {
         badges: vec![Badge::Disk, Badge::Clock],
         ..follower()
     };
+    let impersonated = ServerView {
+        badges: vec![Badge::Key],
+        ..follower()
+    };
     let mut timed = follower().draw(RADIUS);
     timed.markup += &timer(ServerId(1), ORIGIN, RADIUS, "").markup;
 
@@ -95,6 +99,7 @@ fn servers() -> Vec<LegendEntry> {
         entry(&learner.draw(RADIUS), t!("legend-learner")),
         entry(&joint.draw(RADIUS), t!("legend-joint")),
         entry(&faulty.draw(RADIUS), t!("legend-faults")),
+        entry(&impersonated.draw(RADIUS), t!("legend-stolen-keys")),
     ]
 }
 

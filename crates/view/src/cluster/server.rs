@@ -72,6 +72,7 @@ pub(super) enum Badge {
     Disk,
     Clock,
     Paused,
+    Key,
     Other,
 }
 
@@ -81,6 +82,7 @@ impl Badge {
             Badge::Disk => "M-6-4a6 2.6 0 0 1 12 0v8a6 2.6 0 0 1-12 0zM-6-4a6 2.6 0 0 0 12 0",
             Badge::Clock => "M0-7a7 7 0 0 1 0 14a7 7 0 0 1 0-14M0-4V0L3 2",
             Badge::Paused => "M-3-5V5h1V-5zM2-5V5h1V-5z",
+            Badge::Key => "M-1 0a3 3 0 0 1-6 0a3 3 0 0 1 6 0h8v4M3.5 0v3",
             Badge::Other => "M0-6V2M0 5.5V6",
         }
     }

@@ -276,6 +276,10 @@ impl TransportSecurity {
         self.channels.generation
     }
 
+    pub(crate) fn stolen_key_generation(&self, server: ServerId) -> Option<u32> {
+        self.stolen.get(&server).copied()
+    }
+
     pub(crate) fn is_attacked(&self) -> bool {
         self.injected > 0 || self.taps.values().any(|tap| !tap.forgeries.is_empty())
     }

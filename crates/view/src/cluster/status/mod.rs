@@ -69,7 +69,7 @@ impl Status {
             term: (node.reports_status() && cx.shows(Details::TERMS)).then_some(node.term()),
             membership,
             joint: configuration.and_then(|configuration| joint_role(configuration, id)),
-            faults: marked_faults(host, faults),
+            faults: marked_faults(cx.world, host, membership, faults),
             hindrance: hindrance(cx.world, host),
             role_text,
             activity: if has_role { activity(cx, host) } else { None },
@@ -201,9 +201,24 @@ fn hindrance(world: &ScenarioWorld, host: &Host) -> Option<String> {
 }
 
 /// Returns the faults of `host` that its shape and role do not show.
-fn marked_faults(host: &Host, faults: &[ActiveFault]) -> Vec<(Badge, &'static str)> {
-    // `faults` covers only members, but any server can be paused.
+fn marked_faults(
+    world: &ScenarioWorld,
+    host: &Host,
+    membership: MemberRole,
+    faults: &[ActiveFault],
+) -> Vec<(Badge, &'static str)> {
     let mut marks = Vec::new();
+
+    // A rotation gives new keys only to the members.
+    if let Some(generation) = world.stolen_key_generation(host.id()) {
+        if generation == world.key_rotations() {
+            marks.push((Badge::Key, t!("drawing-keys-stolen")));
+        } else if membership == MemberRole::NonMember {
+            marks.push((Badge::Key, t!("drawing-old-keys-stolen")));
+        }
+    }
+
+    // `faults` covers only members, but any server can be paused.
     if host.is_paused() {
         marks.push((Badge::Paused, t!("drawing-paused")));
     }

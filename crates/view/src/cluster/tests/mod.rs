@@ -5,6 +5,7 @@ mod export;
 mod geometry;
 mod hidden_entries;
 mod motion;
+mod stolen_keys;
 
 use std::rc::Rc;
 
