@@ -1,4 +1,4 @@
-### The last step of a counterexample, which says what went wrong.
+### The last step of a counterexample, which says what went wrong, and an attacker’s part in it.
 
 ## Violations
 
@@ -23,3 +23,12 @@ ending-deposed =
        *[other] By the end, elections have deposed a running leader { $count } times.
     }
 ending-persists = The problem persists until the end of the run.
+
+## Assumptions that an attacker breaks despite any message protection
+
+assumption-stolen-keys =
+    { $count ->
+        [one] An attacker held the keys of { $servers }, and sent false messages in its name.
+       *[other] An attacker held the keys of { $servers }, and sent false messages in their names.
+    }
+assumption-forged-change = An attacker posed as an administrator and requested a membership change.

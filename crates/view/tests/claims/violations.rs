@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_core::Rule as CoreRule;
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
-use raftworks_sim::{Action, EventKind, Host, Rule, ServerId, Time};
+use raftworks_sim::{Action, Attack, EventKind, Host, MessageId, Rule, ServerId, Time};
 use raftworks_view::explain::counterexample::{
     BrokenAssumption, Counterexample, CounterexampleStep, find_counterexample,
 };
@@ -91,8 +91,13 @@ struct Observed {
     wrong_clocks: BTreeSet<ServerId>,
     /// Whether one clock stood still and another did not, while leases were enabled.
     has_stopped_clock: bool,
-    has_attack_action: bool,
-    is_attacked: bool,
+    /// The attacker's messages.
+    tampered_messages: BTreeSet<MessageId>,
+    /// The apparent senders of those that were delivered.
+    impersonated: BTreeSet<ServerId>,
+    /// The servers whose keys were stolen.
+    stolen: BTreeSet<ServerId>,
+    has_forged_change: bool,
     rules: BTreeSet<Rule>,
 }
 
@@ -109,6 +114,7 @@ impl Observed {
             }
         }
 
+        self.observe_messages(world);
         if world.events() > 1 && action(world).is_none() {
             return;
         }
@@ -127,15 +133,36 @@ impl Observed {
             self.has_stopped_clock |= 0 < stopped && stopped < hosts.len();
         }
 
-        self.is_attacked |= world.is_attacked();
         self.rules.extend(world.disabled_rules());
         match action(world) {
             Some(Action::Wipe(_) | Action::Fault(_)) => {
                 self.tampered.extend(ids(|host| !host.is_up()));
             }
             Some(Action::ForceMembers { on, .. }) => self.forced.extend(world.resolve(on)),
-            Some(Action::Attack(_)) => self.has_attack_action = true,
+            Some(Action::Attack(Attack::StealKeys(from))) => {
+                self.stolen.extend(world.resolve(from));
+            }
+            Some(Action::Attack(Attack::ForgeChange(_))) => self.has_forged_change = true,
             _ => {}
+        }
+    }
+
+    fn observe_messages(&mut self, world: &ScenarioWorld) {
+        let event = world.event();
+        if let EventKind::Delivered { message, .. } = event.kind
+            && self.tampered_messages.contains(&message)
+        {
+            self.impersonated
+                .extend(message.servers().map(|(from, _)| from));
+        }
+
+        for id in &event.sent {
+            if world
+                .in_flight_message(*id)
+                .is_some_and(|sent| sent.tampering.is_some())
+            {
+                self.tampered_messages.insert(*id);
+            }
         }
     }
 
@@ -148,7 +175,11 @@ impl Observed {
             BrokenAssumption::LyingDisks(servers) => self.lying.iter().eq(servers),
             BrokenAssumption::ForcedConfiguration(servers) => self.forced.iter().eq(servers),
             BrokenAssumption::ClockBeyondBound(servers) => are_among(servers, &self.wrong_clocks),
-            BrokenAssumption::Attack => self.has_attack_action,
+            BrokenAssumption::Attack => !self.impersonated.is_empty(),
+            BrokenAssumption::StolenKeys(servers) => {
+                are_among(servers, &(&self.stolen & &self.impersonated))
+            }
+            BrokenAssumption::ForgedChange => self.has_forged_change,
             BrokenAssumption::DisabledRules(rules) => self.rules == rules.iter().copied().collect(),
         }
     }
@@ -159,7 +190,8 @@ impl Observed {
         let mut lying = !self.lying.is_empty();
         let mut forced = !self.forced.is_empty();
         let mut clock = self.has_stopped_clock;
-        let mut attack = self.is_attacked;
+        let mut impersonated = self.impersonated.clone();
+        let mut change = self.has_forged_change;
         let mut rules = !self.rules.is_empty();
 
         for assumption in assumptions {
@@ -170,11 +202,17 @@ impl Observed {
                 BrokenAssumption::LyingDisks(_) => lying = false,
                 BrokenAssumption::ForcedConfiguration(_) => forced = false,
                 BrokenAssumption::ClockBeyondBound(_) => clock = false,
-                BrokenAssumption::Attack => attack = false,
+                BrokenAssumption::Attack => impersonated.clear(),
+                BrokenAssumption::StolenKeys(servers) => {
+                    impersonated.retain(|id| !servers.contains(id));
+                }
+                BrokenAssumption::ForgedChange => change = false,
                 BrokenAssumption::DisabledRules(_) => rules = false,
             }
         }
-        forgetful.is_empty() && !(lying || forced || clock || attack || rules)
+        forgetful.is_empty()
+            && impersonated.is_empty()
+            && !(lying || forced || clock || change || rules)
     }
 }
 

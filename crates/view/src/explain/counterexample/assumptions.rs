@@ -6,8 +6,11 @@
 use std::mem::discriminant;
 
 use raftworks_scenario::{DataLoss, MarkKind, Run, ScenarioWorld};
-use raftworks_sim::{Action, ClockFault, DiskFault, EventKind, Fault, Host, Rule, ServerId};
+use raftworks_sim::{
+    Action, Attack, ClockFault, DiskFault, EventKind, Fault, Host, Rule, ServerId,
+};
 
+use super::lies::accepted_lies;
 use super::text::disabled_rule_text;
 use crate::{about_servers, describe, i18n, t};
 
@@ -22,8 +25,14 @@ pub enum BrokenAssumption {
     ForcedConfiguration(Vec<ServerId>),
     /// The clocks of these servers drifted or jumped by more than lease reads allow for.
     ClockBeyondBound(Vec<ServerId>),
-    /// An attacker replayed, redirected, altered or forged a message.
+    /// A server accepted a message that an attacker had replayed or redirected, or had altered or
+    /// forged without the sender's keys.
     Attack,
+    /// A server accepted a message that an attacker had altered or forged with the keys of one of
+    /// these servers.
+    StolenKeys(Vec<ServerId>),
+    /// An attacker requested a membership change.
+    ForgedChange,
     /// These rules were disabled.
     DisabledRules(Vec<Rule>),
 }
@@ -41,6 +50,10 @@ impl BrokenAssumption {
                 about_servers!(servers, "assumption-clock")
             }
             BrokenAssumption::Attack => t!("assumption-attack").to_owned(),
+            BrokenAssumption::StolenKeys(servers) => {
+                about_servers!(servers, "assumption-stolen-keys")
+            }
+            BrokenAssumption::ForgedChange => t!("assumption-forged-change").to_owned(),
             BrokenAssumption::DisabledRules(rules) => {
                 if let [rule] = rules[..] {
                     return disabled_rule_text(rule);
@@ -50,6 +63,11 @@ impl BrokenAssumption {
             }
         };
         t!("assumption-broken", happened)
+    }
+
+    /// Returns whether a server accepted a false message.
+    pub(super) fn is_lie(&self) -> bool {
+        matches!(self, Self::Attack | Self::StolenKeys(_))
     }
 
     fn is_same_kind(&self, other: &BrokenAssumption) -> bool {
@@ -64,6 +82,7 @@ impl BrokenAssumption {
         let ((Self::DataErased(servers, _), Self::DataErased(more, _))
         | (Self::LyingDisks(servers), Self::LyingDisks(more))
         | (Self::ForcedConfiguration(servers), Self::ForcedConfiguration(more))
+        | (Self::StolenKeys(servers), Self::StolenKeys(more))
         | (Self::ClockBeyondBound(servers), Self::ClockBeyondBound(more))) = (self, other)
         else {
             // The other kinds name no servers.
@@ -106,16 +125,37 @@ pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumptio
         let mut found = broken_by_last_event(cursor.world());
         found.extend(drifting_clocks(cursor.world()));
         for broken in found {
-            match all.iter_mut().find(|known| known.is_same_kind(&broken)) {
-                Some(known) => known.merge(&broken),
-                None => all.push(broken),
-            }
+            add(&mut all, broken);
         }
+    }
+
+    // An attempt to tamper breaks an assumption only if a message gets past the protection.
+    if let Some(attempt) = all.iter().position(BrokenAssumption::is_lie) {
+        all.splice(attempt..=attempt, broken_by_lies(run, failure));
     }
 
     let rules = cursor.world().ever_disabled_rules();
     if !rules.is_empty() {
         all.push(BrokenAssumption::DisabledRules(rules));
+    }
+    all
+}
+
+fn add(all: &mut Vec<BrokenAssumption>, broken: BrokenAssumption) {
+    match all.iter_mut().find(|known| known.is_same_kind(&broken)) {
+        Some(known) => known.merge(&broken),
+        None => all.push(broken),
+    }
+}
+
+fn broken_by_lies(run: &Run, failure: u64) -> Vec<BrokenAssumption> {
+    let mut all = Vec::new();
+    for lie in accepted_lies(run, failure) {
+        let broken = match lie.stolen_from {
+            Some(server) => BrokenAssumption::StolenKeys(vec![server]),
+            None => BrokenAssumption::Attack,
+        };
+        add(&mut all, broken);
     }
     all
 }
@@ -142,6 +182,7 @@ fn broken_by_last_event(world: &ScenarioWorld) -> Vec<BrokenAssumption> {
             ..
         }) => broken.push(BrokenAssumption::LyingDisks(targets)),
         Action::ForceMembers { .. } => broken.push(BrokenAssumption::ForcedConfiguration(targets)),
+        Action::Attack(Attack::ForgeChange(_)) => broken.push(BrokenAssumption::ForgedChange),
         Action::Attack(attack) if attack.is_tampering() => broken.push(BrokenAssumption::Attack),
         Action::Fault(Fault::Clock {
             fault: ClockFault::Ahead(jump_us) | ClockFault::Back(jump_us),

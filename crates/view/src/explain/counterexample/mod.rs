@@ -10,6 +10,7 @@ mod assumptions;
 mod decisive;
 mod ending;
 mod failure;
+mod lies;
 mod marks;
 mod observation;
 mod recorded;
@@ -247,7 +248,7 @@ fn find_cause(run: &Run, violation: &Violation, assumptions: &[BrokenAssumption]
             let (rule, event) = decisive::find_decisive_event(run, violation)?;
             Some(Cause::BrokenRule { rule, event })
         }
-        [BrokenAssumption::Attack] => {
+        [_, ..] if assumptions.iter().all(BrokenAssumption::is_lie) => {
             let event = steps::last_lie(run, violation.event)?;
             Some(Cause::Lie { event })
         }

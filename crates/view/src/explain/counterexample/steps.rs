@@ -4,6 +4,7 @@
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{Action, Address, Event, EventKind, Host, Role, ServerId, Term, Time};
 
+use super::lies::accepted_lies;
 use super::relevance::{Relevance, ViolationFocus};
 use crate::describe;
 use crate::selection::lane_of;
@@ -206,30 +207,12 @@ fn replay_and_describe(run: &Run, event: &Event) -> String {
     describe::event_with_terms(&before, cursor.world())
 }
 
-/// Returns the last event, up to and including `failure`, in which an attacker sent a false
-/// message.
+/// Returns the attacker's last action whose message a server has accepted by event `failure`, if
+/// it is recent enough to be a step.
 pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
-    if !run.latest().is_attacked() {
-        return None;
-    }
-
-    let mut cursor = run.cursor_at(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
-    let mut last = None;
-    while cursor.moment() <= failure
-        && let Some(world) = cursor.step(run)
-    {
-        let event = world.last_event()?;
-        if let EventKind::Acted {
-            action: Action::Attack(attack),
-            skipped: None,
-            ..
-        } = &event.kind
-            && attack.is_tampering()
-        {
-            last = Some(event.number);
-        }
-    }
-    last
+    let lies = accepted_lies(run, failure);
+    let last = lies.iter().map(|lie| lie.action).max()?;
+    (last + MAX_LOOK_BACK_EVENTS >= failure).then_some(last)
 }
 
 fn drop_least_relevant(chosen: &mut Vec<(Relevance, KeyEvent)>) {

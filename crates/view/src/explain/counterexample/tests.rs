@@ -372,6 +372,72 @@ fn every_kind_of_broken_assumption_is_named() {
 }
 
 #[test]
+fn only_messages_that_pass_the_protection_break_an_assumption() {
+    let tampered = "An attacker tampered with messages.";
+    let held = "An attacker held the keys of S1, and sent false messages in its name.";
+    let both = "An attacker held the keys of S1 and S3, and sent false messages in their names.";
+    let posed = "An attacker posed as an administrator and requested a membership change.";
+
+    let forge = "forge append from 1 3 to 2";
+    let alter = "alter append from 1 to 2 in term 9";
+    let replay = "tap 1 -> 2; after 100ms replay append from 1 to 2";
+    let cases: [(&str, String, &[&str]); 13] = [
+        ("off", forge.into(), &[tampered]),
+        ("mac", forge.into(), &[]),
+        ("encryption", "steal-keys 1".into(), &[]),
+        ("encryption", format!("steal-keys 1; {forge}"), &[held]),
+        ("encryption", format!("steal-keys 1 3; {forge}"), &[both]),
+        ("encryption", format!("steal-keys 1; {alter}"), &[held]),
+        ("off", format!("steal-keys 1; {forge}"), &[held, tampered]),
+        (
+            "mac",
+            format!("steal-keys 1; rotate-keys; {forge}"),
+            &[held],
+        ),
+        (
+            "mac",
+            format!("steal-keys 1; rotate-keys; after 150ms {forge}"),
+            &[],
+        ),
+        (
+            "mac",
+            format!("{alter}; after 100ms switch protection off"),
+            &[tampered],
+        ),
+        ("mac", format!("steal-keys 1; {replay}"), &[tampered]),
+        ("anti-replay", replay.into(), &[]),
+        ("encryption", "forge remove 3".into(), &[posed]),
+    ];
+
+    for (protection, steps, expected) in cases {
+        let text = format!(
+            "servers 3\nlatency 5ms\nelection-timeout 2s..3s\noption protection {protection}\n\
+             at 10ms timeout 1\nat 400ms {}\n",
+            steps.replace("; ", "\nthen ")
+        );
+        let run = run_of(&text, 800_000);
+        let found: Vec<String> = broken_assumptions(&run, run.moment() - 1)
+            .iter()
+            .map(|broken| broken.text().replace("Broken assumption: ", ""))
+            .collect();
+        assert_eq!(found, expected, "{text}");
+    }
+}
+
+#[test]
+fn a_rejected_forgery_is_not_blamed_for_a_violation() {
+    let text = "servers 3\nlatency 5ms\noption protection mac\nat 10ms timeout 1\n\
+                at 400ms steal-keys 1\nthen alter append from 1 to 2 entry x=2\n\
+                then write x=1 to 1\nthen after 1ms forge append from 3 to 2\n";
+    let found = find_counterexample(&run_of(text, 800_000)).unwrap();
+    let blamed = found.steps.iter().find(|step| step.objection.is_some());
+    assert_eq!(
+        blamed.unwrap().sentence,
+        "An attacker starts tampering with messages from S1 to S2."
+    );
+}
+
+#[test]
 fn stale_read_shows_the_isolation_and_both_writes() {
     let text = crate::scenarios::rule_examples::example(Rule::find("confirm-reads").unwrap());
     let found = find_counterexample(&crate::run_of(text, 2_000_000)).unwrap();
