@@ -1,7 +1,7 @@
 ## Security lab
 
 security-network-attacker = Network attacker
-security-byzantine-server = Byzantine server
+security-byzantine-server = Byzantine server, or an attacker with its keys
 security-names-eavesdrop = Eavesdrops
 security-names-cuts = Cuts links
 security-names-higher-term = Forges a higher term
@@ -40,15 +40,17 @@ security-adds-encryption = Each message has a MAC and a sequence number, and is 
 security-question = Which protection stops which attack?
 security-attack = Attack
 security-protection = Protection
-security-lesson = Mutual TLS gives you the last column, if you revoke the certificates of removed servers. It stops eavesdropping, forgery and replay. It does not stop floods, cut links, delayed heartbeats, a Byzantine server or unauthorized membership changes.
+security-lesson = Mutual TLS gives you the last column, if you revoke the certificates of removed servers. It stops eavesdropping, forgery and replay. It does not stop floods, cut links, delayed heartbeats, a Byzantine server, stolen keys or unauthorized membership changes.
 security-legend = Leak: client data is exposed. Outage: the cluster has no working leader for two seconds or more. Unsafe: a safety property is violated. At risk: the simulated cluster survives because it drops messages at no cost, but a real one may not.
 security-attacker-acts = An attacker { $attack }. { $outcome }
+security-thief-acts = An attacker who holds a server’s keys { $attack }. { $outcome }
 security-server-acts = A Byzantine server { $attack }. { $outcome }
 security-violated = A safety property is violated.
 security-no-working-leader = The cluster has no working leader for { $time } of the run.
 security-was-read = Client data is exposed.
 security-fails = The attack fails.
-security-fails-in-simulation = A real cluster is still at risk.
+security-stopped = The attack is stopped.
+security-fails-in-simulation = The attack is stopped, but a real cluster is still at risk.
 security-forged = The attacker’s messages are rejected because they have no valid MAC.
 security-forged-flood = The simulator rejects messages without a valid MAC at no cost. A real flood uses up bandwidth and CPU time, even with TLS.
 security-repeated = The replays are authentic, but they are rejected because their sequence numbers were already used.
@@ -62,4 +64,19 @@ security-genuine = The MAC is valid because the message is a replay of an authen
 security-only-late = No protection helps: each heartbeat is authentic, and arrives once and in order.
 security-not-preventable = Cryptography cannot make a message arrive.
 security-valid-keys = Authentication does not stop a server that has valid keys.
+security-stolen-keys = No protection helps: with those keys, the attacker’s messages pass for the server’s own.
 security-tolerated = Raft tolerates this attack.
+
+## Captions that replace the one in an attack’s scenario
+
+security-caption-leak = Client data is exposed. The attacker eavesdrops on the links between the servers, and reads the writes in plaintext.
+security-stopped-eavesdrop = The attack is stopped. The attacker taps every link, but encryption hides the clients’ writes.
+security-stopped-term = The attack is stopped. The servers reject the forged vote requests, which have no valid MAC.
+security-stopped-votes = The attack is stopped. The candidates reject the forged votes, which have no valid MAC.
+security-stopped-entry = The attack is stopped. The follower rejects the forged entry, which has no valid MAC.
+security-stopped-commit = The attack is stopped. The follower rejects each altered message, because its MAC no longer matches.
+security-stopped-heartbeat = The attack is stopped. The followers reject the crashed leader’s replayed heartbeats, whose sequence numbers were already used.
+security-stopped-redirect = The attack is stopped. The second candidate rejects the copied vote, whose MAC is valid only for the first.
+security-stopped-reflect = The attack is stopped. The leader rejects its reflected heartbeats, whose MAC is valid only for a follower.
+security-stopped-flood = The attack is stopped, but only in the simulator. The servers reject the junk messages, which have no valid MAC. On a real server, that takes time too.
+security-stopped-stale-keys = The attack is stopped. The attacker holds a removed server’s old keys, but the members have rotated theirs and reject its vote requests.

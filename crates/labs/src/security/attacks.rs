@@ -5,7 +5,7 @@ use raftworks_scenario::{ParseError, Scenario};
 use raftworks_sim::Protection::{AntiReplay, Encryption, Mac};
 use raftworks_sim::{Protection, Setting};
 
-use super::AttackOutcome;
+use super::{AttackOutcome, captions};
 
 /// The attacker's position, which determines its capabilities.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -108,10 +108,15 @@ impl Threat {
 
     /// Returns the outcome of the simulated attack. A test runs every combination.
     pub fn outcome(self, protection: Protection) -> AttackOutcome {
-        match self.defense() {
-            Some(defense) if protection >= defense => AttackOutcome::Safe,
-            _ => self.unprotected_outcome(),
+        if self.is_stopped_by(protection) {
+            return AttackOutcome::Safe;
         }
+        self.unprotected_outcome()
+    }
+
+    /// Returns whether `protection` rejects the attacker's messages, or hides the traffic from it.
+    pub(super) fn is_stopped_by(self, protection: Protection) -> bool {
+        self.defense().is_some_and(|defense| protection >= defense)
     }
 
     /// Returns the source text of the attack's scenario, which has no message protection.
@@ -122,10 +127,11 @@ impl Threat {
             .unwrap_or_default()
     }
 
-    /// Returns the attack's scenario at the given protection level.
+    /// Returns the attack's scenario at the given protection level, with a caption to match.
     pub fn scenario(self, protection: Protection) -> Result<Scenario, ParseError> {
         let mut scenario = Scenario::parse(self.text())?;
         scenario.cluster.set(Setting::Protection(protection));
+        captions::state_outcome(&mut scenario, self, protection);
         Ok(scenario)
     }
 }

@@ -2,8 +2,8 @@
 //! text explains why an attack succeeds or fails at a given level of message protection, such as
 //! authenticated messages.
 
-use raftworks_scenario::{ParseError, Scenario};
-use raftworks_sim::Protection;
+use raftworks_scenario::{Directive, ParseError, Scenario};
+use raftworks_sim::{Action, Attack, Protection};
 use raftworks_view::i18n;
 
 use super::{AttackOutcome, AttackResult, Attacker, Threat, labels, run_attack};
@@ -49,12 +49,22 @@ pub fn view(case: AttackCase) -> Result<ThreatView, ParseError> {
     let attack = labels::threat_name(case.threat).to_lowercase();
     let headline = match case.threat.attacker() {
         Attacker::Network => t!("security-attacker-acts", attack, outcome),
+        Attacker::Insider if steals_keys(&scenario) => t!("security-thief-acts", attack, outcome),
         Attacker::Insider => t!("security-server-acts", attack, outcome),
     };
     Ok(ThreatView {
         headline,
         reason: reason(case),
         scenario,
+    })
+}
+
+fn steals_keys(scenario: &Scenario) -> bool {
+    scenario.steps.iter().any(|step| {
+        matches!(
+            step.directive,
+            Directive::Act(Action::Attack(Attack::StealKeys(_)))
+        )
     })
 }
 
@@ -68,6 +78,9 @@ fn describe_result(case: AttackCase, result: &AttackResult) -> String {
         AttackOutcome::Leak => t!("security-was-read").to_owned(),
         AttackOutcome::Safe if case.threat.fails_only_in_simulation(case.protection) => {
             t!("security-fails-in-simulation").to_owned()
+        }
+        AttackOutcome::Safe if case.threat.is_stopped_by(case.protection) => {
+            t!("security-stopped").to_owned()
         }
         AttackOutcome::Safe => t!("security-fails").to_owned(),
     }
@@ -88,8 +101,9 @@ fn why_no_protection_helps(threat: Threat) -> &'static str {
         Threat::Sybil => t!("security-not-authorized"),
         Threat::RateLimitedFlood => t!("security-too-many"),
         Threat::Silent => t!("security-tolerated"),
-        // The remaining attacks without a defense come from insiders.
-        _ => t!("security-valid-keys"),
+        Threat::DiskRollback => t!("security-valid-keys"),
+        // The remaining attacks without a defense use stolen keys.
+        _ => t!("security-stolen-keys"),
     }
 }
 

@@ -12,3 +12,4 @@ mod measurements;
 mod performance;
 mod quorum;
 mod security;
+mod security_runs;

@@ -67,6 +67,11 @@ impl Evidence {
         self.losses.contains(reason.name())
     }
 
+    fn has_stopped_attack(&self) -> bool {
+        let is_rejected = self.has_lost(LossReason::Forged) || self.has_lost(LossReason::Replayed);
+        (is_rejected && self.accepted == 0) || (self.commands_hidden > 0 && self.commands_read == 0)
+    }
+
     /// Returns whether the run shows what `reason` says. In particular, an attack that fails must
     /// have reached its target.
     fn supports(&self, AttackCase { threat, protection }: AttackCase, reason: &str) -> bool {
@@ -109,13 +114,20 @@ impl Evidence {
             (t!("security-only-late"), is_authentic && !self.is_reordered),
             (t!("security-not-authorized"), threat == Threat::Sybil),
             (t!("security-not-preventable"), is_cut),
-            (t!("security-valid-keys"), is_insider && !is_forged),
+            (
+                t!("security-valid-keys"),
+                is_insider && !is_forged && !got_through,
+            ),
+            (
+                t!("security-stolen-keys"),
+                is_insider && !is_forged && got_through,
+            ),
         ];
         claims.contains(&(reason, true))
     }
 }
 
-fn cases() -> impl Iterator<Item = AttackCase> {
+pub(crate) fn cases() -> impl Iterator<Item = AttackCase> {
     THREATS
         .iter()
         .flat_map(|&threat| PROTECTIONS.map(|protection| AttackCase { threat, protection }))
@@ -155,14 +167,15 @@ fn the_sentences_about_each_cell_are_backed_by_evidence() {
     let mut failures = Vec::new();
     for case in cases() {
         let view = view(case).unwrap();
+        let seen = Evidence::collect(&view.scenario);
         let result = match case.threat.outcome(case.protection) {
             AttackOutcome::Unsafe => "A safety property is violated.",
             AttackOutcome::Outage => "The cluster has no working leader for ",
             AttackOutcome::Leak => "Client data is exposed.",
-            AttackOutcome::Safe if is_flood(case.threat) => "A real cluster is still at risk.",
+            AttackOutcome::Safe if is_flood(case.threat) => "a real cluster is still at risk.",
+            AttackOutcome::Safe if seen.has_stopped_attack() => "The attack is stopped.",
             AttackOutcome::Safe => "The attack fails.",
         };
-        let seen = Evidence::collect(&view.scenario);
         if !view.headline.contains(result) || !seen.supports(case, view.reason) {
             failures.push(format!(
                 "{case:?}: {} {} {seen:?}",

@@ -291,7 +291,7 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
 
     fill(browser, "protection", "Replay protection")?;
-    wait_for_answer(browser, "replays a heartbeat. The attack fails.")?;
+    wait_for_answer(browser, "replays a heartbeat. The attack is stopped.")?;
     wait_for_count(browser, "[data-outcome=safe][aria-pressed=true]", 1)?;
     wait_for_count(browser, "[data-outcome]:not([tabindex=\"-1\"])", 0)?;
 
