@@ -1,6 +1,5 @@
 //! Applies the user's actions, such as crashing a server, to the current run.
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind, SkipReason};
 use raftworks_view::app::commands::confine_user;
 use raftworks_view::app::history::actions_label;
@@ -11,22 +10,11 @@ use super::{Notice, Origin, Playback};
 /// Screen time for which the reason for skipping an action is shown.
 const SKIP_NOTICE_MS: f64 = 6_000.0;
 
-/// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
-/// that it did not invite.
-fn takes_over(world: &ScenarioWorld, actions: &[Action]) -> bool {
-    let disturbs = |action: &Action| {
-        let is_harmless =
-            action.is_request() || matches!(action, Action::Switch(_) | Action::TakeOver);
-        !is_harmless && !world.fulfills_invitation(action)
-    };
-    world.has_script() && actions.iter().any(disturbs)
-}
-
 impl Playback {
     /// Performs the actions of one command at the playhead, and shows a notice if all of them are
     /// skipped. Any later events are kept in a separate branch.
     ///
-    /// An uninvited action that disturbs the cluster stops the scenario's script.
+    /// An action that [takes over](Playback::takes_over) stops the scenario's script.
     pub fn act(&mut self, actions: Vec<Action>) {
         if actions.is_empty() || self.origin == Origin::Finished {
             return;
@@ -57,11 +45,11 @@ impl Playback {
         self.clear_redo();
 
         let before = self.run.moment();
-        if takes_over(self.run.world(), &actions) {
-            self.apply_action(Action::TakeOver);
-        }
         let mut has_effect = false;
         for action in actions {
+            if self.takes_over(&action) {
+                self.apply_action(Action::TakeOver);
+            }
             self.apply_action(action);
             has_effect |= self.last_skip_reason().is_none();
         }

@@ -7,6 +7,7 @@
 //! - `steps`, `prompts`: Next and Back; questions, bets and invitations.
 //! - `clip`: the range to which an embed or a recording is limited.
 //! - `actions`, `branches`, `undo`: changes to the run.
+//! - `takeover`: the actions that stop a scenario's script.
 //! - `document`, `replaced_runs`: the run as a value, and the runs that Undo returns to.
 //! - `figure`: the steps of an embed with one button.
 //! - `challenge`: the start of a challenge, its solution, and the way back from a mistake.
@@ -24,6 +25,7 @@ mod prompts;
 mod replaced_runs;
 mod seek;
 mod steps;
+mod takeover;
 mod undo;
 
 use std::cell::RefCell;

@@ -77,12 +77,20 @@ fn request(
 ) -> Vec<Action> {
     let client = sender(world, &to);
 
-    // Challenges, `invite` lines and external implementations expect one request at a time.
     let single = single_request(world, key.clone(), value.clone(), &to);
-    if world.scenario().is_challenge()
-        || world.is_live_external()
-        || world.fulfills_invitation(&single)
-    {
+    let is_invited = world.fulfills_invitation(&single);
+
+    // The captions that follow an invitation name its key and value.
+    if is_invited && let Some(invitation) = world.invitation() {
+        let server = match named_server(&to) {
+            Some(Selector::Server(server)) => *server,
+            _ => world.clients()[0].leader_hint(),
+        };
+        return vec![invitation.action.with_target(server)];
+    }
+
+    // Challenges, `invite` lines and external implementations expect one request at a time.
+    if world.scenario().is_challenge() || world.is_live_external() || is_invited {
         return match to {
             Recipient::Leader => enqueue(world, single),
             Recipient::LeaderNear(_) | Recipient::Server(_) => {

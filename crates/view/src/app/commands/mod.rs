@@ -86,6 +86,8 @@ impl UiCommand {
                 UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
             ) => !has_own_page,
             UiCommand::Playback(_) if is_lab => false,
+            // A chapter's captions describe the run of its own seed.
+            UiCommand::Restart { new_seed: true } if tab == Tab::Learn => false,
             // *Build* and the labs, like a recording, have no run that a command could change.
             _ => !has_own_page || self.is_available_in_recording(),
         }

@@ -1,0 +1,263 @@
+//! Decides which of the user's actions stop a scenario's script.
+//!
+//! A caption describes the run that its author saw. Even one write shifts the index of every later
+//! entry, so the script stops rather than go on to say something false.
+
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, EventKind};
+use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::explain::narration::is_narrated;
+use raftworks_view::scenarios;
+
+use super::Playback;
+
+/// Maximum number of events to simulate in search of the next caption.
+const MAX_LOOK_AHEAD_EVENTS: u32 = 20_000;
+
+impl Playback {
+    /// Returns whether the script must stop before `action` is performed at the playhead.
+    pub(super) fn takes_over(&self, action: &Action) -> bool {
+        let world = self.run.world();
+        if *action == Action::TakeOver {
+            return false;
+        }
+
+        // At a chapter's last caption, only the caption is left to stop.
+        if matches!(self.work.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some())
+        {
+            let is_running = world.has_script() || world.caption().is_some();
+            return is_running && !is_invited_exactly(world, action);
+        }
+
+        if !world.has_script() || world.fulfills_invitation(action) {
+            return false;
+        }
+
+        // A script's faults and load still make sense after a request or a new setting.
+        if action.is_request() || matches!(action, Action::Switch(_)) {
+            return is_narrated(&self.run) && is_caption_ahead(world);
+        }
+        true
+    }
+}
+
+/// Returns whether `action` accepts the pending invitation. Other scenarios take a request with any
+/// key or value, but a chapter's captions name them.
+fn is_invited_exactly(world: &ScenarioWorld, action: &Action) -> bool {
+    let Some(invitation) = world.invitation() else {
+        return false;
+    };
+    if !world.fulfills_invitation(action) {
+        return false;
+    }
+
+    match (invitation.action, action) {
+        (
+            Action::Write { key, value, .. },
+            Action::Write {
+                key: sent_key,
+                value: sent_value,
+                ..
+            },
+        ) => key == *sent_key && value == *sent_value,
+        (
+            Action::Read { key, mode, .. },
+            Action::Read {
+                key: sent_key,
+                mode: sent_mode,
+                ..
+            },
+        ) => key == *sent_key && mode == *sent_mode,
+        _ => !action.is_request(),
+    }
+}
+
+/// Returns whether the script shows another caption if the user does nothing. If not, a remaining
+/// caption may be waiting for the user's request, as in `when reply say`.
+///
+/// The run's own steps cannot tell: they assume the later actions that this one will replace.
+fn is_caption_ahead(world: &ScenarioWorld) -> bool {
+    let mut ahead = world.clone();
+    for _ in 0..MAX_LOOK_AHEAD_EVENTS {
+        match ahead.step().map(|event| &event.kind) {
+            Some(EventKind::Narrated) => return true,
+            None => return false,
+            Some(_) => {}
+        }
+        if !ahead.has_script() {
+            return false;
+        }
+    }
+    ahead.now() < world.scenario().until
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_scenario::parse_action;
+    use raftworks_sim::ServerId;
+    use raftworks_view::app::commands::{UiCommand, context_commands};
+    use raftworks_view::scenarios::ScenarioCategory;
+    use raftworks_view::selection::Selection;
+
+    use super::*;
+    use crate::player::Player;
+    use crate::player::playback::branches::tests::{digest, link};
+
+    /// Actions that no chapter invites. A pending invitation's server and verb are among them.
+    const UNINVITED: [&str; 9] = [
+        "submit write q=1",
+        "write q=1 to 1",
+        "write q=1 to 2",
+        "read q stale to 1",
+        "read x to 1",
+        "cas q nothing 1",
+        "abandon",
+        "switch pre-vote on",
+        "pause 2",
+    ];
+
+    /// Calls `check` at every step of every chapter, with a name for the step.
+    fn at_every_step(mut check: impl FnMut(&Player, &str)) {
+        for file in scenarios::in_category(ScenarioCategory::Course) {
+            let player = Player::new();
+            player.open_scenario(file.key);
+            let count = player.read(Playback::step_position).count.unwrap();
+            for number in 1..=count as u64 {
+                player.open_scenario(file.key);
+                player.update(|playback| playback.seek_step_number(number));
+                check(&player, &format!("{}, step {number}", file.key));
+            }
+        }
+    }
+
+    fn is_script_stopped(player: &Player) -> bool {
+        player.with(|run, _| !run.world().has_script() && run.world().caption().is_none())
+    }
+
+    fn act(player: &Player, line: &str) {
+        player.act(parse_action(line).unwrap());
+    }
+
+    #[test]
+    fn an_uninvited_action_pauses_a_chapter_until_it_is_undone() {
+        at_every_step(|player, step| {
+            let before = digest(player);
+            for line in UNINVITED {
+                act(player, line);
+                assert!(is_script_stopped(player), "{step}: {line}");
+                player.update(Playback::undo);
+                assert!(!is_script_stopped(player), "{step}: {line}");
+                assert_eq!(digest(player), before, "{step}: {line}");
+            }
+            player.update(Playback::redo);
+            assert!(is_script_stopped(player), "{step}");
+        });
+    }
+
+    #[test]
+    fn a_link_to_an_experiment_is_paused_and_undoes_it_as_a_whole() {
+        at_every_step(|player, step| {
+            let before = digest(player);
+            act(player, "submit write q=1");
+
+            let reloaded = Player::new();
+            reloaded.open_link(&link(player)).unwrap();
+            assert!(is_script_stopped(&reloaded), "{step}");
+            reloaded.update(Playback::undo);
+            assert_eq!(digest(&reloaded), before, "{step}");
+        });
+    }
+
+    #[test]
+    fn a_servers_button_either_pauses_a_chapter_or_does_what_it_invites() {
+        let mut accepted_requests = 0;
+        at_every_step(|player, step| {
+            let invitation = player.with(|run, _| run.world().invitation());
+            for id in (1..=3).map(ServerId) {
+                let selection = Selection::Server(id);
+                for item in player.with(|run, _| context_commands(run.world(), selection)) {
+                    let UiCommand::Act(actions) = item.command else {
+                        continue;
+                    };
+                    player.act_all(actions.clone());
+                    if !is_script_stopped(player) {
+                        let invited = invitation.clone().expect(step).action.with_target(id);
+                        accepted_requests += usize::from(invited.is_request());
+                        assert_eq!(actions, [invited], "{step}");
+                    }
+                    player.update(Playback::undo);
+                }
+            }
+        });
+        // Chapter 3 offers two followers, and chapters 1, 5, 8 and 10 one server each.
+        assert_eq!(accepted_requests, 6);
+    }
+
+    #[test]
+    fn every_invited_action_continues_its_chapter() {
+        let mut invitations = 0;
+        at_every_step(|player, step| {
+            let Some(invitation) = player.with(|run, _| run.world().invitation()) else {
+                return;
+            };
+            invitations += 1;
+
+            let count = player.read(Playback::step_position).count;
+            // An action without a target ignores the server.
+            let servers = invitation.servers.iter().copied();
+            for server in servers.chain(invitation.servers.is_empty().then_some(ServerId(1))) {
+                player.act(invitation.action.clone().with_target(server));
+                assert!(!is_script_stopped(player), "{step}");
+                assert_eq!(player.read(Playback::step_position).count, count, "{step}");
+                player.update(Playback::undo);
+            }
+        });
+        assert!(invitations > 10);
+    }
+
+    #[test]
+    fn a_request_or_setting_stops_another_script_only_before_a_caption() {
+        for (steps, is_stopped) in [
+            ("at 2s say \"The log has one entry.\"", true),
+            ("at 2s crash 1\nthen say \"The log has one entry.\"", true),
+            ("client pause 0ms\nat 9s say \"Much later.\"", true),
+            ("at 2s crash 1", false),
+            ("at 1ms say \"Earlier.\"\nat 2s crash 1", false),
+            ("when reply say \"Your write succeeded.\"", false),
+        ] {
+            for line in ["write x=1", "read x", "switch pre-vote on"] {
+                let player = Player::new();
+                let text = format!("servers 3\nuntil 10s\n{steps}\n");
+                player.open_text(&text).unwrap();
+                player.seek_time(500_000);
+                act(&player, line);
+                assert_eq!(is_script_stopped(&player), is_stopped, "{steps}: {line}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_write_before_an_earlier_takeover_stops_the_script_again() {
+        let player = Player::new();
+        player.open_text("at 2s say \"One entry.\"\n").unwrap();
+        player.seek_time(1_000_000);
+        act(&player, "crash 1");
+        player.seek_time(500_000);
+        act(&player, "write x=1");
+        assert!(is_script_stopped(&player));
+    }
+
+    #[test]
+    fn one_invitation_covers_only_one_action_of_a_command() {
+        let player = Player::new();
+        let text = "at 1s say \"Crash one.\"\nthen invite crash all\nthen say \"One is down.\"\n";
+        player.open_text(text).unwrap();
+        player.update(|playback| playback.seek_step_number(1));
+        player.act_all(
+            ["crash 1", "crash 2"]
+                .map(|line| parse_action(line).unwrap())
+                .into(),
+        );
+        assert!(is_script_stopped(&player));
+    }
+}
