@@ -103,10 +103,18 @@ fn act(
 
     // If a chapter has invited this action, performing it also counts as pressing Next.
     let continues_chapter = player.read(|playback| playback.waits_for(&actions));
+    let was_experimenting = learn::is_experimenting(player);
     player.act_all(actions);
-    if continues_chapter {
+
+    // The chapter was waiting at its caption, which is no reason for the experiment to wait.
+    let is_experimenting = learn::is_experimenting(player);
+    if is_experimenting && !was_experimenting {
+        player.update(Playback::idle);
+    }
+
+    if continues_chapter && !is_experimenting {
         player.play();
-    } else if is_sandbox(player, state) && player.live().is_none() {
+    } else if is_experimenting || (is_sandbox(player, state) && player.live().is_none()) {
         let reduced_motion = platform::prefers_reduced_motion();
         player.update(|playback| playback.resume_after_action(reduced_motion));
     }

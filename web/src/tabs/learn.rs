@@ -112,6 +112,13 @@ pub fn back(player: &Player) {
     }
 }
 
+/// Returns whether the Learn tab shows a chapter that the user has paused by acting on the cluster.
+pub fn is_experimenting(player: &Player) -> bool {
+    player.tab() == Tab::Learn
+        && current_chapter(player).is_some()
+        && player.with(|run, _| is_taken_over(run))
+}
+
 fn current_chapter(player: &Player) -> Option<usize> {
     player.scenario_key().and_then(chapter)
 }
@@ -122,6 +129,10 @@ fn takeover(run: &Run) -> Option<u64> {
         .iter()
         .find(|recorded| recorded.action == Action::TakeOver)
         .map(|recorded| recorded.number)
+}
+
+fn is_taken_over(run: &Run) -> bool {
+    takeover(run).is_some_and(|moment| moment < run.moment())
 }
 
 /// Undoes the user's actions since their takeover at `moment`, and returns to the caption that they
@@ -148,14 +159,13 @@ struct CourseState {
 
 fn course_state(player: &Player, run: &Run) -> CourseState {
     let position = player.read(Playback::step_position);
-    let takeover = takeover(run);
-    let is_at_caption = takeover.is_none() && !player.read(Playback::is_between_steps);
+    let is_at_caption = takeover(run).is_none() && !player.read(Playback::is_between_steps);
     CourseState {
         chapter: current_chapter(player),
         step: position.number,
         is_at_caption,
         is_finished: is_at_caption && Some(position.number) == position.count,
-        is_taken_over: takeover.is_some_and(|moment| moment < run.moment()),
+        is_taken_over: is_taken_over(run),
     }
 }
 
