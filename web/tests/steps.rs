@@ -107,7 +107,7 @@ async fn a_bet_offers_possible_answers_and_explains_a_wrong_one() {
     assert!(page.shows("You bet on S2. The answers are S4 and S5. The leader has a quorum"));
 
     // The cue comes last, even after a step that had neither details nor a cue.
-    step_to(&page, "committed entry 4").await;
+    step_to(&page, "stored entry 4").await;
     assert_eq!(page.count(".sentence > .cue:last-child"), 1);
     let prefix = "getComputedStyle(document.querySelector('.cue'), '::before').content";
     assert_eq!(page.eval(prefix), "\"Next: \"");
