@@ -19,6 +19,10 @@ const MAX_STARTS: usize = 20;
 const MAX_AFTERMATH_US: u64 = 50_000;
 /// Minimum ratio of the time before a violation to the time shown after it.
 const MIN_LEAD_UP_RATIO: u64 = 5;
+/// Maximum virtual time for which a repaired story continues to wait for a working leader.
+const MAX_RECOVERY_US: u64 = 1_000_000;
+/// Ratio of the time before a repaired story's recovery to the time shown after it.
+const RECOVERY_RATIO: u64 = 2;
 
 /// The start of the comment that names the rule in the text of a repaired scenario.
 const REPAIR_COMMENT: &str = "# Enabled again: ";
@@ -47,9 +51,11 @@ impl RuleStory {
 
     /// Returns the story of `scenario` with `rule` enabled throughout.
     pub fn repaired(scenario: &Scenario, rule: Rule) -> RuleStory {
+        let mut scenario = with_rule(scenario, rule);
+        scenario.until = end_after_recovery(&scenario);
         RuleStory {
             repaired_rule: Some(rule),
-            ..RuleStory::new(with_rule(scenario, rule))
+            ..RuleStory::new(scenario)
         }
     }
 
@@ -177,6 +183,34 @@ fn with_rule(scenario: &Scenario, rule: Rule) -> Scenario {
     }
     scenario.steps.retain(|step| step.directive != disable);
     scenario
+}
+
+/// Returns the time at which a repaired `scenario` ends. The failure that it no longer has may lie
+/// in the middle of an election, so it continues until the timeline shows a working leader. If the
+/// scenario's faults allow none, it keeps its end.
+fn end_after_recovery(scenario: &Scenario) -> Time {
+    let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed);
+    let limit = scenario.until.after_us(MAX_RECOVERY_US);
+    let mut end = scenario.until;
+    while end <= limit.after_us(MAX_RECOVERY_US) {
+        run.seek_time(end);
+        while run.downtime().outage_start().is_some() {
+            if run.next_event_by(limit).is_none() {
+                return scenario.until;
+            }
+        }
+
+        let last_outage = run.downtime().outages().next_back();
+        let recovered = last_outage.and_then(|outage| outage.end).unwrap_or(end);
+        let shown_us = (recovered.0 / RECOVERY_RATIO).min(MAX_RECOVERY_US);
+        let wanted = Time(recovered.after_us(shown_us).0.next_multiple_of(1_000));
+        if wanted <= end {
+            return end;
+        }
+        // The leader may fail again before then.
+        end = wanted;
+    }
+    scenario.until
 }
 
 /// Looks for an early start from which playback reaches `stop` within [`MAX_STORY_MS`]. Moves the

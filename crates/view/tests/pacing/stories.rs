@@ -10,7 +10,7 @@ use raftworks_view::explain::rule_story::{
 };
 use raftworks_view::scenarios::introduction;
 use raftworks_view::timeline::steps::Steps;
-use raftworks_view::timeline::{Clip, Plan, Position, Speed, Stop};
+use raftworks_view::timeline::{Clip, Plan, Position, Speed, Stop, TimelineBuilder, WIDTH};
 
 use super::film::{Film, ms, new_run};
 
@@ -143,4 +143,26 @@ fn an_application_plays_for_14_seconds() {
             "{name}: {duration_ms}"
         );
     }
+}
+
+#[test]
+fn a_repaired_story_ends_with_a_working_leader_if_its_faults_allow_one() {
+    let mut failures = Vec::new();
+    for rule in Rule::all() {
+        let story = RuleStory::repaired(&RuleStory::broken(rule).unwrap().scenario, rule);
+        let mut run = new_run(story.scenario);
+        run.seek_time(story.stop.time());
+
+        let timeline = TimelineBuilder::default().update(&run, 0);
+        let hatched = timeline.downtime.last().map_or(0.0, |outage| outage.end);
+        if run.downtime().outage_start().is_some() {
+            run.seek_time(story.stop.time().after_us(500_000));
+            if run.downtime().outage_start().is_none() {
+                failures.push(format!("{} ends just before a leader works", rule.name()));
+            }
+        } else if hatched > 0.9 * WIDTH {
+            failures.push(format!("{} hardly shows its working leader", rule.name()));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
 }
