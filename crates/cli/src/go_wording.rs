@@ -1,6 +1,7 @@
 //! Words reports for the students of the Go lab, who have parts and fields instead of an adapter.
 
 use raftworks_harness::{Property, Requirement, Unchecked, Wording};
+use raftworks_sim::external::Capabilities;
 
 const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entries after it if and \
     only if it has the snapshot's last entry, with the same term (Figure 13).";
@@ -27,12 +28,11 @@ impl Wording for LabWording {
             Unchecked::Missing(requirement) => unread(requirement).to_owned(),
             Unchecked::UnusedSnapshots => format!("{reason} Finish part D, or add `--part c`."),
             Unchecked::NoSavedVote => {
-                format!("{reason} If votedFor was not read, add `--field vote=NAME`.")
+                format!("{reason} If votedFor was not read, the first lines of the output say why.")
             }
-            Unchecked::NoVote | Unchecked::NoMatchIndex | Unchecked::NotExercised => format!(
-                "{reason} If the first lines of the output list a field that was not read, name it \
-                 with `--field`."
-            ),
+            Unchecked::NoVote | Unchecked::NoMatchIndex | Unchecked::NotExercised => {
+                format!("{reason} If a field was not read, the first lines of the output say why.")
+            }
             // The lab has no remedy of its own for the other reasons.
             _ => reason.to_string(),
         }
@@ -52,8 +52,23 @@ impl Wording for LabWording {
         false
     }
 
-    fn elections_only(&self) -> &'static str {
-        "part A only"
+    fn untested(&self, capabilities: Capabilities) -> Option<String> {
+        let parts = [
+            ("B", !capabilities.elections_only),
+            ("C", capabilities.persistence),
+            ("D", capabilities.snapshots),
+        ];
+        let untested: Vec<&str> = parts
+            .into_iter()
+            .filter(|(_, is_tested)| !is_tested)
+            .map(|(part, _)| part)
+            .collect();
+
+        let (last, others) = untested.split_last()?;
+        if others.is_empty() {
+            return Some(format!("part {last} not tested"));
+        }
+        Some(format!("parts {} and {last} not tested", others.join(", ")))
     }
 
     fn timeouts_advice(&self) -> &'static str {

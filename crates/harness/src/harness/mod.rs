@@ -228,9 +228,9 @@ impl Harness {
 /// Tests.
 impl Harness {
     /// Runs a random scenario for each seed, up to the lowest seed that fails. That failure is
-    /// confirmed, shrunk and recorded. Seeds 0 to 3 are handwritten scenarios for reads and
-    /// snapshots, if the implementation has those. In seed 19, a deposed leader is elected again,
-    /// if the cluster may have at least five servers.
+    /// confirmed, shrunk and recorded. Seeds 0 to 3, 6 and 18 are scripted scenarios for reads
+    /// and snapshots, if the implementation has those. In seed 19, a deposed leader is elected
+    /// again, if the cluster may have at least five servers.
     ///
     /// A seed that only breaks a rule does not end the search. It is reported if no seed fails in
     /// another way.

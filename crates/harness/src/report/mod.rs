@@ -357,9 +357,7 @@ impl Report {
         let fault_steps = result.scripted.as_ref().map(|run| &run.fault_steps);
 
         let mut caveats = BTreeSet::new();
-        if self.capabilities.elections_only {
-            caveats.insert(self.wording.elections_only().to_owned());
-        }
+        caveats.extend(self.wording.untested(self.capabilities));
 
         Tally {
             caveats,

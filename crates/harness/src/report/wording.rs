@@ -3,6 +3,7 @@
 use std::fmt;
 
 use raftworks_check::{Property, Requirement};
+use raftworks_sim::external::Capabilities;
 
 /// The reason why a property was not checked. `Display` states it without a remedy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,8 +48,9 @@ pub trait Wording: fmt::Debug + Sync {
     /// clients.
     fn can_acknowledge(&self) -> bool;
 
-    /// Returns the words on the last line of a search that passes without replicating commands.
-    fn elections_only(&self) -> &'static str;
+    /// Returns the words with which the last line of a pass names what `capabilities` leave
+    /// untested.
+    fn untested(&self, capabilities: Capabilities) -> Option<String>;
 
     /// Returns the sentence that follows the election timeouts which a missed deadline assumes.
     fn timeouts_advice(&self) -> &'static str;
@@ -119,8 +121,10 @@ impl Wording for AdapterWording {
         true
     }
 
-    fn elections_only(&self) -> &'static str {
-        "elections only"
+    fn untested(&self, capabilities: Capabilities) -> Option<String> {
+        capabilities
+            .elections_only
+            .then(|| "elections only".to_owned())
     }
 
     fn timeouts_advice(&self) -> &'static str {
