@@ -178,8 +178,8 @@ type deadlockWatch struct {
 	checks int
 	// blockedObservations counts the checks through which an observation has been blocked.
 	blockedObservations int
-	// isWaitingForDisk excuses the node, because a goroutine may hold a lock while it syncs.
-	isWaitingForDisk bool
+	// mayHoldLock is set while a goroutine waits for the disk or for a late reply, which excuses the node.
+	mayHoldLock bool
 }
 
 // checkDeadlock fails the node if one goroutine has waited for a lock through many checks, and no
@@ -193,7 +193,7 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration) {
 
 	waiters, holders := s.lockUsers(watch.since)
 	hasHolderRun := slices.ContainsFunc(holders, func(g runtime.RwBlocked) bool { return g.Since > watch.since })
-	isExcused := watch.isWaitingForDisk || hasHolderRun
+	isExcused := watch.mayHoldLock || hasHolderRun
 
 	// A deadlock on channels involves no lock, but blocks the observation.
 	if s.observers > 0 && len(waiters) == 0 && !isExcused {

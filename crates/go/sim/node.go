@@ -16,8 +16,6 @@ const (
 	maxStartup = 10 * time.Second
 	// Timers are no finer than on a real machine, so a loop with a tiny sleep does not flood the simulator.
 	timerResolution = time.Millisecond
-	// maxStallUs keeps the duration of a stall from overflowing in nanoseconds.
-	maxStallUs = 1 << 50
 	// maxOutputBytes is what a step may print. The protocol allows twice as much.
 	maxOutputBytes = 512 << 10
 )
@@ -43,6 +41,10 @@ type Node struct {
 	// calls has a channel for the reply to each pending call, by its number.
 	calls    map[uint64]chan Message
 	lastCall uint64
+	// lastReplier is the server whose reply has ended a call most recently.
+	lastReplier uint64
+	// lateCalls counts the calls that a stall keeps waiting beyond their timeouts.
+	lateCalls int
 	// served has each call that was received.
 	served map[callID]bool
 
@@ -59,15 +61,6 @@ type Node struct {
 }
 
 type callID struct{ from, call uint64 }
-
-// stallRequest is the latest input "stall".
-type stallRequest struct {
-	raftworks.Stall
-	// used has the points at which a goroutine has been paused already.
-	used map[*point]bool
-	// ended is closed to end the pauses in progress.
-	ended chan struct{}
-}
 
 // envelope is a message on the network. A reply has the number of its request.
 type envelope struct {
@@ -97,6 +90,7 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 	replies := make(chan Message, 1)
 	deadline := time.Now().Add(timeout)
 	n.calls[call] = replies
+	awaitLateReply := n.lengthenCall(to)
 	n.Outputs.SendNamed(to, request.Name, envelope{Call: call, Message: request}, request.Info)
 
 	return func() (Message, bool) {
@@ -109,6 +103,9 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 		case reply := <-replies:
 			return reply, true
 		case <-time.After(time.Until(deadline)):
+			if awaitLateReply != nil {
+				return awaitLateReply(replies)
+			}
 			return Message{}, false
 		}
 	}
@@ -123,6 +120,7 @@ func (n *Node) receive(from uint64, encoded json.RawMessage) {
 	if message.IsReply {
 		if replies := n.calls[message.Call]; replies != nil {
 			delete(n.calls, message.Call)
+			n.lastReplier = from
 			replies <- message.Message
 		}
 		return
@@ -209,7 +207,7 @@ func (n *Node) Step(in *raftworks.Input, out *raftworks.Reply) {
 	n.dispatch(in)
 	n.scheduler.run(n.now)
 
-	n.scheduler.deadlock.isWaitingForDisk = n.lastFlushed < n.lastWrite
+	n.scheduler.deadlock.mayHoldLock = n.lastFlushed < n.lastWrite || n.lateCalls > 0
 	n.scheduler.checkDeadlock(n.now, n.electionTimeout())
 	if n.scheduler.failure == nil {
 		n.report(out)
@@ -277,6 +275,7 @@ func (n *Node) dispatch(in *raftworks.Input) {
 	case "stall":
 		n.stall.Stall = in.Stall
 		n.stall.used = map[*point]bool{}
+		n.stall.hasChosenCall = false
 		if in.DurationUs == 0 {
 			spawn(n.endStalls)
 		}
@@ -308,12 +307,6 @@ func (n *Node) finishFlush(token uint64) {
 	n.flushed = make(chan struct{})
 }
 
-// endStalls wakes the goroutines that wait in stallAt.
-func (n *Node) endStalls() {
-	close(n.stall.ended)
-	n.stall.ended = make(chan struct{})
-}
-
 // skipToElection moves the clock by up to an election timeout. Raft is safe with any clock, so this
 // cannot cause a false alarm.
 func (n *Node) skipToElection() {
@@ -334,26 +327,6 @@ func (n *Node) skipTime(limit time.Duration, isDone func() bool) {
 		skipped := max(next-n.now, int64(timerResolution))
 		n.origin += skipped
 		n.now += skipped
-	}
-}
-
-// stallAt pauses the goroutine if the scenario says so. Otherwise, goroutines run in the order in which
-// they became ready, so that a report can name each delay that a race needs.
-func (n *Node) stallAt(op *operation, holdsLock bool) {
-	request := &n.stall
-	if holdsLock || request.DurationUs == 0 {
-		return
-	}
-	p := n.scheduler.point(op)
-	if p.number < request.FirstPoint || p.number > request.LastPoint || request.used[p] {
-		return
-	}
-
-	request.used[p] = true
-	n.Outputs.Stalled(request.DurationUs, p.place)
-	select {
-	case <-time.After(time.Duration(min(request.DurationUs, maxStallUs)) * time.Microsecond):
-	case <-request.ended:
 	}
 }
 
