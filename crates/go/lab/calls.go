@@ -242,6 +242,9 @@ func (t *trial) inferPreviousEntry(r *rpc, requests []*call) {
 		return first.index - 1, isClaimed
 	}
 	t.findArgument(r, "prevLogIndex", requests, previousIndex, indexOffsets)
+
+	// The search by values has seen only the requests that begin with a command.
+	r.reject("prevLogIndex", r.previousIndexDisagreement(requests))
 	if r.problems["prevLogIndex"] != "" {
 		return
 	}
@@ -284,6 +287,11 @@ func (t *trial) findArgument(r *rpc, name string, requests []*call, expected exp
 func (f messageField) agrees(requests []*call, expected expectation) bool {
 	seen := map[uint64]bool{}
 	for _, c := range requests {
+		// A field that has the next index is never 0. This one's entries may start one too early instead.
+		if number, _ := scalar(f.in(c.args)); f.offset < 0 && number+f.offset < 0 {
+			return false
+		}
+
 		value, isKnown := expected(c)
 		if !isKnown {
 			continue
@@ -312,6 +320,7 @@ func (t *trial) adopt(r *rpc, name string, matches []messageField) {
 func (r *rpc) reject(name, disagreement string) {
 	if f, ok := r.fields[name]; ok && disagreement != "" {
 		r.problems[name] = f.name + " " + disagreement
+		r.rejected[name] = true
 		delete(r.fields, name)
 	}
 }
@@ -348,13 +357,14 @@ func (r *rpc) termDisagreement(requests []*call) string {
 	return ""
 }
 
-// previousIndexDisagreement notices requests that count their indexes differently from applyCh.
+// previousIndexDisagreement notices requests whose entries do not follow prevLogIndex, as applyCh counts it.
 func (r *rpc) previousIndexDisagreement(requests []*call) string {
 	var hasSentEntries, hasReachedEnd bool
 	for _, c := range requests {
-		previous, _ := scalar(r.fields["prevLogIndex"].in(c.args))
+		f := r.fields["prevLogIndex"]
+		previous, _ := scalar(f.in(c.args))
 		count := int64(r.argument(c, "entries"))
-		end := previous + count
+		end := previous + f.offset + count
 		last := int64(c.state.LastIndex)
 		if end > last {
 			return fmt.Sprintf("plus the number of entries was %d when the leader's log ended at index %d", end, last)

@@ -3,7 +3,6 @@ package lab
 // This file reads the state of Figure 2 from private fields. infer.go finds out which they are.
 
 import (
-	"cmp"
 	"fmt"
 	"hash/fnv"
 	"raftworks"
@@ -42,6 +41,9 @@ type field struct {
 	name  string
 	index []int
 }
+
+// baseName returns the last element of the field's path, normalized.
+func (f *field) baseName() string { return normalize(f.name[strings.LastIndex(f.name, ".")+1:]) }
 
 // in returns the field of a server, which is invalid if a pointer on the way is nil.
 func (f *field) in(s *server) reflect.Value {
@@ -114,8 +116,15 @@ type layout struct {
 	log          *logLayout
 	// lacksOnlyCommit is set if the log was found, but is not used without the commit index.
 	lacksOnlyCommit bool
-	// problems says for a role how its most likely field has disagreed with the trial.
-	problems map[string]string
+	// problems says for a role why its most likely field is not read.
+	problems map[string]problem
+}
+
+// problem is the reason why a field is not read.
+type problem struct {
+	text string
+	// advice is empty if the student can do nothing about it.
+	advice string
 }
 
 // describesMessages returns whether RPCs are checked. That needs the term while GetState is blocked.
@@ -360,15 +369,12 @@ func (l *layout) describe(lab *lab) string {
 }
 
 type fieldNotes struct {
-	problems map[string]string
+	problems map[string]problem
 	// found has items such as "log=entries".
 	found []string
 	// missing has the lines that say what cannot be read.
 	missing string
 }
-
-// noSnapshotPersisted is a problem that naming a field cannot solve.
-const noSnapshotPersisted = "no server persisted a snapshot on a reliable network"
 
 var roleNames = map[string]string{"term": "term", "role": "role", "vote": "vote", "log": "log", "commit": "commit index"}
 
@@ -378,13 +384,15 @@ func (n *fieldNotes) add(role string, f *field, loss string) {
 		n.found = append(n.found, role+"="+f.name)
 		return
 	}
-	problem := cmp.Or(n.problems[role], unrecognized)
-	n.missing += fmt.Sprintf("Cannot read the %s, so %s: %s.", roleNames[role], loss, problem)
-	if problem != noSnapshotPersisted {
-		n.missing += fmt.Sprintf(" Name it with --field %s=NAME.", role)
+	p, isKnown := n.problems[role]
+	if !isKnown {
+		p = problem{unrecognized, nameIt(role)}
 	}
-	n.missing += "\n"
+	line := fmt.Sprintf("Cannot read the %s, so %s: %s. %s", roleNames[role], loss, p.text, p.advice)
+	n.missing += strings.TrimSpace(line) + "\n"
 }
+
+func nameIt(role string) string { return "Name it with --field " + role + "=NAME." }
 
 func (n *fieldNotes) String() string {
 	if len(n.found) == 0 {

@@ -30,7 +30,7 @@ type evidence struct {
 	// termName is the name of the term in the requests that were examined last.
 	termName string
 	// problems becomes that of the layout.
-	problems map[string]string
+	problems map[string]problem
 }
 
 type serverTerm struct{ id, term uint64 }
@@ -184,14 +184,14 @@ func commandPath(entry reflect.Type) []int {
 
 // infer returns the layout that agrees with all samples.
 func (t *trial) infer() (l layout) {
-	t.problems = map[string]string{}
+	t.problems = map[string]problem{}
 	l.problems = t.problems
 
 	if t.lab.PublicAPI {
 		return l
 	}
 	if len(t.samples) == 0 {
-		t.noteProblem("term", "GetState never returned at once")
+		t.noteProblem("term", "GetState never returned at once", "")
 		return l
 	}
 
@@ -233,7 +233,7 @@ func (t *trial) termDisagreement(i int) string {
 func (t *trial) findRole(l *layout) {
 	leader := slices.IndexFunc(t.samples, func(s sample) bool { return s.isLeader })
 	if leader < 0 {
-		t.noteProblem("role", "no leader was elected on a reliable network")
+		t.noteProblem("role", "no leader was elected on a reliable network", "")
 		return
 	}
 
@@ -310,8 +310,7 @@ func (t *trial) candidates(role string, words ...string) (all []int) {
 	chosen := t.chosenName(role)
 	for _, word := range words {
 		for i, f := range t.scalars {
-			name := normalize(f.name[strings.LastIndex(f.name, ".")+1:])
-			isMatch := f.name == chosen || chosen == "" && strings.Contains(name, word)
+			isMatch := f.name == chosen || chosen == "" && strings.Contains(f.baseName(), word)
 			if isMatch && !slices.Contains(all, i) {
 				all = append(all, i)
 			}
@@ -329,16 +328,33 @@ func (t *trial) findScalar(role string, disagreement func(int) string, words ...
 		}
 		// It helps nobody to learn that an unrelated field is not the term.
 		if slices.Contains(t.candidates(role, role), i) {
-			t.noteProblem(role, t.scalars[i].name+" "+problem)
+			t.noteProblem(role, t.scalars[i].name+" "+problem, t.advice(role, t.scalars[i]))
 		}
 	}
 	return nil
 }
 
+// scalarRules has for each role the usual names of its field, and what a correct solution does with it.
+var scalarRules = map[string]struct{ names, excuse, rule string }{
+	"term":   {"currentterm curterm term", meansSomethingElse, "GetState must return currentTerm"},
+	"role":   {"role", meansSomethingElse, "GetState must say whether the server is the leader"},
+	"vote":   {"votedfor votefor", meansSomethingElse, "votedFor must be the candidate that has the server's vote in the current term"},
+	"commit": {"commitindex committedindex", countsDifferently, "commitIndex must lie between the last applied index and the end of the log"},
+}
+
+// advice returns the advice on a field that has disagreed with the trial in a role.
+func (t *trial) advice(role string, f *field) string {
+	usual := scalarRules[role]
+	if t.lab.chosen(role) == "" && !slices.Contains(strings.Fields(usual.names), f.baseName()) {
+		return nameIt(role)
+	}
+	return t.lab.suspectBug(role, usual.excuse, usual.rule)
+}
+
 // noteProblem keeps the first problem of each role, because the likely fields are tried first.
-func (e *evidence) noteProblem(role, problem string) {
-	if e.problems[role] == "" {
-		e.problems[role] = problem
+func (e *evidence) noteProblem(role, text, advice string) {
+	if _, isNoted := e.problems[role]; !isNoted {
+		e.problems[role] = problem{text, advice}
 	}
 }
 
@@ -370,18 +386,19 @@ func (t *trial) valueBeforeWinning(i int) (value *int64) {
 // findLog returns a layout that agrees with all samples, preferably one that loses no applied entry.
 func (t *trial) findLog() (*logLayout, logView) {
 	if t.lab.chosen("log") == "none" {
-		t.noteProblem("log", "it is turned off with log=none")
+		t.noteProblem("log", "it is turned off with log=none", "")
 		return nil, nil
 	}
 	guesses := t.originGuesses()
 
 	// Without a snapshot in the trial, every guess would agree.
 	if t.lab.parts.snapshots && t.always(func(s *sample) bool { return s.persisted == 0 }) {
-		t.noteProblem("log", noSnapshotPersisted)
+		t.noteProblem("log", "no server persisted a snapshot on a reliable network", "")
 		return nil, nil
 	}
 
 	chosen := t.chosenName("log")
+	suspect := ""
 	for i, entries := range t.slices {
 		if chosen != "" && chosen != entries.name {
 			continue
@@ -389,10 +406,20 @@ func (t *trial) findLog() (*logLayout, logView) {
 		if l, view := t.fitLog(i, guesses); l != nil {
 			return l, view
 		}
-		t.noteProblem("log", entries.name+" does not have the commands at the indexes and terms that Start and applyCh gave"+
-			" (a log with entries that they do not count cannot be read)")
+		// A slice with another name may be a queue for applyCh.
+		if suspect == "" || !hasWord(normalize(suspect), "log") && hasWord(normalize(entries.name), "log") {
+			suspect = entries.name
+		}
 	}
-	t.noteProblem("log", "no field is a slice of entries, each with a term and a command")
+
+	// Naming a field would not help, because every slice has been tried.
+	if suspect == "" {
+		t.noteProblem("log", "no field is a slice of entries, each with a term and a command", "")
+		return nil, nil
+	}
+	const rule = "every server must store each command at the index that Start returned, so look for an index that is off by one"
+	t.noteProblem("log", suspect+" does not have the commands at the indexes and terms that Start and applyCh gave",
+		t.lab.suspectBug("log", "your log has entries that they do not count", rule))
 	return nil, nil
 }
 

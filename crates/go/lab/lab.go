@@ -20,6 +20,9 @@ import (
 const (
 	// unreadableLog starts a fatal error after which the search can continue without the log.
 	unreadableLog = "[raftworks:unreadable-log]"
+	// latePersistence and the letter of a part start a fatal error after which the search can continue
+	// with that `--part`.
+	latePersistence = "[raftworks:late-persistence]"
 	// uncheckedRPC starts a line of the description that costs a check of an RPC.
 	uncheckedRPC = "[raftworks:unchecked-rpc]"
 )
@@ -122,6 +125,16 @@ func (l *lab) detect() {
 	l.checkRPCNames(reflect.TypeOf(t.members[0].server.raft))
 }
 
+// failLatePersistence ends the process when a solution that saved nothing in the trial has saved something.
+// The capabilities are declared by then, so only a new process can test persistence.
+func (l *lab) failLatePersistence() {
+	part := "c"
+	if l.parts.snapshots {
+		part = "d"
+	}
+	sim.Fatal("%s%s the lab has persisted something, which it did not on a reliable network, so add --part %[2]s", latePersistence, part)
+}
+
 // chosen returns the last name that the student has given for a role, or "".
 func (l *lab) chosen(role string) (name string) {
 	for _, pair := range strings.Fields(l.Fields) {
@@ -208,13 +221,28 @@ func (l *lab) describeRPCs() (text string) {
 		if r.kind != nil && !r.isOnlyPreVote && r.problems["term"] == "" {
 			found = append(found, r.kind.name+"="+method)
 		}
-		text += r.describe(l.layout.log != nil && l.parts.replication)
+		text += r.describe(l)
 	}
 
 	if len(found) == 0 {
 		return text
 	}
 	return "Reading the calls: " + strings.Join(found, ", ") + "\n" + text
+}
+
+// The harmless reasons why a field may disagree with the trial.
+const (
+	countsDifferently  = "you count indexes differently here"
+	meansSomethingElse = "it means something else in your code"
+)
+
+// suspectBug returns the advice on a field that has disagreed with the trial, although it has the paper's
+// name or the student has named it. Naming it would change nothing.
+func (l *lab) suspectBug(role, excuse, rule string) string {
+	if l.chosen(role) != "" {
+		excuse = "you have named the wrong field or " + excuse
+	}
+	return fmt.Sprintf("Unless %s, this is a bug: %s.", excuse, rule)
 }
 
 // silently calls f without the solution's debugging output.

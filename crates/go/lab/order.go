@@ -22,6 +22,7 @@ var orderAdvice = []string{
 	"Related rule: Each command on applyCh has the index after that of the previous command or",
 	"snapshot. Goroutines that unlock before they send can overtake each other, so let one send all.",
 	"A send that gives up, in a select with a timeout or a default, loses its command.",
+	"If one goroutine sends all, look for an index that is off by one, as in the entries of AppendEntries.",
 }
 
 var restartAdvice = []string{

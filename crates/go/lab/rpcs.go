@@ -4,7 +4,6 @@ package lab
 // recognizes the rest by their behavior. An unrecognized field costs only the checks that need it.
 
 import (
-	"bytes"
 	"fmt"
 	"reflect"
 	"slices"
@@ -28,6 +27,8 @@ type parameter struct {
 	names, endings string
 	// loss names the check that is off if no field does. It is empty if no check needs the parameter.
 	loss string
+	// rule is what a correct solution does with the parameter, if the trial compares that.
+	rule string
 }
 
 const (
@@ -38,21 +39,27 @@ const (
 )
 
 var (
-	requestTerm = parameter{name: "term", names: "currentterm leaderterm candidateterm", endings: "term", loss: "this RPC is not checked"}
-	replyTerm   = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term"}
+	requestTerm = parameter{name: "term", names: "currentterm leaderterm candidateterm", endings: "term", loss: "this RPC is not checked",
+		rule: "a request must have its sender's currentTerm"}
+	replyTerm = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term"}
 
 	requestVote = &rpcKind{"RequestVote", []string{"requestvote", "requestvotes"}, []parameter{
 		{name: "lastLogTerm", endings: "lastlogterm lastentryterm", loss: withoutLastEntry},
-		{name: "lastLogIndex", endings: "lastlogindex lastentryindex lastindex", loss: withoutLastEntry},
-		{name: "voteGranted", isResult: true, names: "voted vote isvote isvoted", endings: "votegranted granted grant", loss: "votes are not checked"},
+		{name: "lastLogIndex", endings: "lastlogindex lastentryindex lastindex", loss: withoutLastEntry,
+			rule: "lastLogIndex must be the index of the candidate's last entry"},
+		{name: "voteGranted", isResult: true, names: "voted vote isvote isvoted", endings: "votegranted granted grant", loss: "votes are not checked",
+			rule: "a candidate must win only with votes that were granted"},
 		requestTerm, replyTerm,
 	}}
 	appendEntries = &rpcKind{"AppendEntries", []string{"appendentries", "appendentry"}, []parameter{
 		{name: "entries", names: "log logs", endings: "entries", loss: withoutEntries},
-		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries},
-		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries},
+		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries,
+			rule: "the entries must start at prevLogIndex + 1"},
+		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries,
+			rule: "prevLogTerm must be the term of the entry just before the entries"},
 		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit"},
-		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgments are not checked"},
+		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgments are not checked",
+			rule: "a leader must commit only entries that a majority has accepted"},
 		requestTerm, replyTerm,
 	}}
 	installSnapshot = &rpcKind{"InstallSnapshot", []string{"installsnapshot"}, []parameter{
@@ -74,6 +81,8 @@ type rpc struct {
 	// fields has the field for each parameter that can be read, and problems the reason for each other.
 	fields   map[string]messageField
 	problems map[string]string
+	// rejected has the parameters whose field was found by its name, but has disagreed with the trial.
+	rejected map[string]bool
 	// arguments and results have all fields of a request and of a reply.
 	arguments, results []messageField
 	// isOnlyPreVote is set if the method is only for pre-votes, which bind nobody.
@@ -107,7 +116,7 @@ func (l *lab) recognize(method string, args, reply any) *rpc {
 
 	kind := l.kindOf(method, r.arguments)
 	// An InstallSnapshot with unfamiliar names is recognized by the snapshot that it carries.
-	if kind == nil && l.chosen(installSnapshot.name) == "" && bytes.Contains(encode(args), []byte(snapshotMagic)) {
+	if kind == nil && l.chosen(installSnapshot.name) == "" && hasSnapshotData(encode(args)) {
 		kind = installSnapshot
 	}
 	if kind != nil {
@@ -123,6 +132,7 @@ func (l *lab) matchFields(r *rpc, kind *rpcKind) {
 
 	r.fields = map[string]messageField{}
 	r.problems = map[string]string{}
+	r.rejected = map[string]bool{}
 	for _, p := range kind.parameters {
 		l.matchParameter(r, p)
 	}
@@ -280,13 +290,15 @@ func (r *rpc) isPreVote(args any) bool {
 	return r.isOnlyPreVote || r.kind == requestVote && r.preVote != nil && r.preVote.accepts(args)
 }
 
-// describe says what cannot be read, and how to name it. Without the log, no check needs the fields about it.
-func (r *rpc) describe(hasLog bool) (text string) {
+// describe says what cannot be read, and what to do about it.
+func (r *rpc) describe(l *lab) (text string) {
 	if r.kind == nil {
 		return uncheckedRPC + fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
 			"If it is RequestVote, AppendEntries or InstallSnapshot, say so, as in --field AppendEntries=%[1]s.\n", r.method)
 	}
 
+	// Without the log, no check needs the fields about it.
+	hasLog := l.layout.log != nil && l.parts.replication
 	for _, p := range r.kind.parameters {
 		problem := r.problems[p.name]
 		isUseful := hasLog || p == requestTerm || p.name == "voteGranted"
@@ -299,12 +311,21 @@ func (r *rpc) describe(hasLog bool) (text string) {
 			loss = p.loss
 			text += uncheckedRPC
 		}
-		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME",
-			p.name, r.method, loss, problem, r.kind.name, p.name)
-		if p.isOutcome() {
-			text += ", or NAME:VALUE for a code that means yes"
-		}
-		text += ".\n"
+		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. %s\n", p.name, r.method, loss, problem, r.advice(l, p))
 	}
 	return text
+}
+
+// advice returns the sentence that follows the problem of a parameter.
+func (r *rpc) advice(l *lab, p parameter) string {
+	role := r.kind.name + "." + p.name
+	switch {
+	case r.rejected[p.name] && strings.HasSuffix(p.name, "Index"):
+		return l.suspectBug(role, countsDifferently, p.rule)
+	case r.rejected[p.name]:
+		return l.suspectBug(role, meansSomethingElse, p.rule)
+	case p.isOutcome():
+		return "Name it with --field " + role + "=NAME, or NAME:VALUE for a code that means yes."
+	}
+	return nameIt(role)
 }

@@ -24,6 +24,8 @@ const (
 	maxServers   = 7
 	// maxSteps limits a trial whose servers flood the network.
 	maxSteps = 50_000
+	// longLog is a number of commands after which the lab's tester has taken several snapshots.
+	longLog = 30
 )
 
 // trial is a small cluster on a reliable network, with its own virtual clock.
@@ -177,7 +179,6 @@ func (t *trial) awaitTimeouts(m *member) []uint64 {
 
 func (t *trial) run() {
 	first := t.awaitLeader()
-	t.parts.persistence = slices.ContainsFunc(t.members, func(m *member) bool { return len(m.server.saved.State) > 0 })
 	if first == nil {
 		return
 	}
@@ -194,6 +195,13 @@ func (t *trial) run() {
 	t.replicate(2)
 	t.compact()
 	t.replicate(1)
+
+	// A solution may ignore a snapshot that would save only a few entries.
+	if t.lab.parts.snapshots && !t.parts.snapshots {
+		t.replicate(longLog)
+		t.compact()
+		t.replicate(1)
+	}
 
 	if t.parts.persistence && t.lab.parts.persistence && !t.hasFailed {
 		t.restart(first)
@@ -267,6 +275,7 @@ func (t *trial) compact() {
 		return
 	}
 
+	entriesBefore := t.countEntries()
 	for _, m := range t.members {
 		if s := m.server; m.id != t.isolated && s.applied > 1 {
 			t.lastSnapshot = max(t.lastSnapshot, s.applied-1)
@@ -278,10 +287,25 @@ func (t *trial) compact() {
 	hasSnapshot := func(s *server) bool { return len(s.saved.Snapshot) > 0 || s.saved.ErasedIndex > 0 }
 	t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return t.all(hasSnapshot) })
 
-	// One snapshot shows that the part is attempted. A server that lacks one may have a bug.
-	for _, m := range t.members {
-		t.parts.snapshots = t.parts.snapshots || hasSnapshot(m.server) || t.hasFailed
+	// One snapshot shows that the part is attempted. A server that lacks one may have a bug, and so may
+	// one that trims its log without persisting anything.
+	hasStored := slices.ContainsFunc(t.members, func(m *member) bool { return hasSnapshot(m.server) })
+	if hasStored || t.hasFailed || t.countEntries() < entriesBefore {
+		t.parts.snapshots = true
 	}
+}
+
+// countEntries returns the total length of all slices that could be logs, unless those may not be read.
+func (t *trial) countEntries() (count int) {
+	if t.lab.PublicAPI {
+		return 0
+	}
+	for _, m := range t.members {
+		for i := range t.slices {
+			count += len(t.slices[i].read(m.server).entries)
+		}
+	}
+	return count
 }
 
 func (t *trial) start(m *member, seed int64) {
@@ -362,6 +386,7 @@ func (t *trial) step(m *member, in raftworks.Input) {
 			c := t.lab.calls[out.Info.Call]
 			c.sender, c.to, c.state = m, out.To, m.server.state
 			sent = append(sent, c)
+			t.parts.snapshots = t.parts.snapshots || hasSnapshotData(c.body)
 		}
 	}
 
@@ -376,6 +401,8 @@ func (t *trial) perform(m *member, out *output) {
 		m.wakeAtUs = out.TimeUs
 	case "write":
 		m.disk = []json.RawMessage{out.Record}
+		t.parts.persistence = true
+		t.parts.snapshots = t.parts.snapshots || hasSnapshotData(m.server.saved.State)
 	case "send":
 		// Only the requests to one peer are noted, so that a broadcast counts once.
 		if !t.lab.calls[out.Info.Call].isReply && out.To == m.id%trialServers+1 {

@@ -36,7 +36,7 @@ func (t *trial) findVote(l *layout) {
 		return
 	}
 	if len(matches) > 1 {
-		t.noteProblem("vote", fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name))
+		t.noteProblem("vote", fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name), nameIt("vote"))
 	}
 
 	l.vote = t.findScalar("vote", t.voteDisagreement, words...)

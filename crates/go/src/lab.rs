@@ -15,6 +15,7 @@ pub(crate) const MAIN_FOLDER: &str = "./raftworks_main";
 
 // The codes with which `lab/lab.go` marks a line of its output.
 const UNREADABLE_LOG: &str = "[raftworks:unreadable-log]";
+const LATE_PERSISTENCE: &str = "[raftworks:late-persistence]";
 const UNCHECKED_RPC: &str = "[raftworks:unchecked-rpc]";
 
 /// The start of the name of a lab's program. A hash of its source follows.
@@ -56,6 +57,13 @@ impl LabDescription {
 pub fn unreadable_log(error: &str) -> Option<&str> {
     let (_, reason) = error.split_once(UNREADABLE_LOG)?;
     reason.trim_start().lines().next()
+}
+
+/// Returns the letter of the last part to test, if `error` says that a lab has persisted something
+/// although persistence was not detected.
+pub fn late_persistence(error: &str) -> Option<&str> {
+    let (_, rest) = error.split_once(LATE_PERSISTENCE)?;
+    rest.split_whitespace().next()
 }
 
 /// Our replacement for `ClientEnd.Call`. It accepts further arguments, because some students add

@@ -25,7 +25,7 @@ use std::hash::{DefaultHasher, Hash, Hasher as _};
 use std::io;
 use std::path::{Path, PathBuf};
 
-pub use lab::{LAB_NAME_PREFIX, LabDescription, LabOptions, unreadable_log};
+pub use lab::{LAB_NAME_PREFIX, LabDescription, LabOptions, late_persistence, unreadable_log};
 pub use package::Package;
 pub use programs::{Program, TestProgram, TestResult, with_advice};
 pub use toolchain::{RELEASES, Toolchain};

@@ -134,6 +134,17 @@ pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     let print_description = |text: &str| wrap(text).lines().for_each(status);
     let mut result = fuzz_package(&package, &mut arguments, print_description);
 
+    if let Err(error) = &result
+        && let Some(part) = raftworks_go::late_persistence(error)
+    {
+        warning(&format!(
+            "the lab has persisted something, which it did not on a reliable network; starting \
+             again with --part {part}"
+        ));
+        arguments.lab.part = Some(Part::from_str(part, true)?);
+        result = fuzz_package(&package, &mut arguments, print_description);
+    }
+
     // A lab whose log cannot be read can still be tested, with fewer checks.
     if let Err(error) = &result
         && let Some(reason) = raftworks_go::unreadable_log(error)

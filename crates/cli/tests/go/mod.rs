@@ -229,7 +229,7 @@ mod quick {
         let part_a = Lab::with_flaw("ends-with-a").expect(0, fuzz);
         assert_eq!(
             after(&part_a, "PASSED:"),
-            "2 seeds, no failures; part A only"
+            "2 seeds, no failures; parts B, C and D not tested"
         );
         assert_says(&part_a, &["`--part b`", "`--part c`", "`--part d`"]);
 
@@ -286,7 +286,10 @@ mod quick {
 }
 
 mod full {
+    mod advice;
     mod busy;
+    mod late_replies;
+    mod parts;
     mod recognition;
 
     use super::*;
@@ -343,33 +346,6 @@ END
 chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seeds 0..2"#;
         let report = Lab::with_flaw("none").expect(0, code);
         assert_says(&report, &["does not support go1.99.0, so it uses go1."]);
-    }
-
-    #[test]
-    #[ignore = "needs Go"]
-    fn unfinished_lab_is_tested_for_what_it_has() {
-        for (flaw, parts) in [
-            ("ends-with-a", "A (elections)"),
-            ("ends-with-b", "A (elections), B (log)"),
-            ("ends-with-c", "A (elections), B (log), C (persistence)"),
-        ] {
-            let report = Lab::with_flaw(flaw).expect(0, "raftworks go fuzz . --seeds 0..20");
-            assert_eq!(after(&report, "Testing parts:"), parts);
-        }
-
-        let lab = Lab::with_flaw("ends-with-b");
-        lab.expect(1, "raftworks go fuzz . --part c --shrink-time-limit 1s");
-    }
-
-    #[test]
-    #[ignore = "needs Go"]
-    fn bug_in_a_part_does_not_make_it_look_unfinished() {
-        let lab = Lab::with_flaw("ignores-snapshots");
-        let report = lab.expect(
-            1,
-            "raftworks go fuzz . --seeds 0..60 --shrink-time-limit 1s",
-        );
-        assert_says(&report, &["D (snapshots)"]);
     }
 
     #[test]
@@ -443,7 +419,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             ("sleeps-with-lock", "log=Replica.log"),
             ("compacts-before-storing", "snapshot=Replica.base"),
             ("commits-with-half", "commit=Replica.commitIndex"),
-            ("hides-no-ops", "Name it with --field log=NAME"),
+            ("hides-no-ops", "Unless your log has entries that they"),
             ("hides-no-ops-later", "the private fields disagree"),
         ] {
             let report = Lab::with_flaw(flaw).expect(0, "raftworks go fuzz . --seeds 0..60");
@@ -619,7 +595,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let named = lab.expect(0, &format!("{fuzz} --field vote=Replica.choice"));
         assert_says(&named, &["vote=Replica.choice, "]);
         let wrong = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));
-        assert_says(&wrong, &["--field vote=NAME"]);
+        assert_says(&wrong, &["Unless you have named the wrong field"]);
 
         let lab = lab.with("commitIndex", "decided");
         let loss =
