@@ -95,9 +95,21 @@ pub(crate) fn overlay(
         files.extend(without_annotations(tester)?);
     }
 
-    let main = main_package(path, directory, &sources, make, options);
+    let version = version(&sources, dependencies)?;
+    let main = main_package(path, directory, &sources, make, &version, options);
     files.insert(directory.join("raftworks_main").join("main.go"), main);
     Ok(files)
+}
+
+/// Returns a hash of all code that decides a lab's results: its `sources`, the packages that it
+/// imports, and our driver.
+fn version(sources: &Overlay, dependencies: &[PathBuf]) -> Result<String, String> {
+    let mut texts: Vec<String> = sources.values().cloned().collect();
+    // An import that does not exist has no folder, and the compiler will report it.
+    for folder in dependencies.iter().filter(|folder| folder.is_dir()) {
+        texts.extend(go_files(folder)?.into_values());
+    }
+    Ok(hash(&(texts, SOURCES))[..VERSION_DIGITS].to_owned())
 }
 
 /// Returns the source of the main package, which passes the lab's constructor `make` to our driver.
@@ -106,12 +118,9 @@ fn main_package(
     directory: &Path,
     sources: &Overlay,
     make: &str,
+    version: &str,
     options: &LabOptions,
 ) -> String {
-    // Our driver decides a lab's results as much as the student's code does.
-    let texts: Vec<&String> = sources.values().collect();
-    let version = &hash(&(texts, SOURCES))[..VERSION_DIGITS];
-
     // The driver takes 0 as a request to detect the finished parts.
     let parts = options.parts.unwrap_or(0);
     let fields = options.fields.join(" ");

@@ -25,9 +25,7 @@ impl SkippedStep {
 
         let event = world.last_event()?;
         let EventKind::Acted {
-            action,
-            skipped,
-            ..
+            action, skipped, ..
         } = &event.kind
         else {
             return None;

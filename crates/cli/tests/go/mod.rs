@@ -291,6 +291,7 @@ mod full {
     mod late_replies;
     mod parts;
     mod recognition;
+    mod resume;
 
     use super::*;
 
