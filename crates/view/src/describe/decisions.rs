@@ -263,7 +263,7 @@ pub fn entries(first: Index, last: Position) -> String {
     t!("note-entries-to-term", first, index, term)
 }
 
-pub(super) fn entry_range(first: u64, last: u64) -> String {
+pub(crate) fn entry_range(first: u64, last: u64) -> String {
     if first == last {
         t!("note-one-entry", index = first)
     } else {

@@ -181,11 +181,17 @@ fn completed_write(event: &Event, before: &ScenarioWorld) -> Option<String> {
 }
 
 /// Returns the most important decision in `event`, unless all are minor.
-fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
+pub(crate) fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
+    // A leader can withhold a commit, and make it after all when it counts its next write.
+    let is_commit = |(_, note): &(ServerId, Note)| matches!(note, Note::CommitAdvanced { .. });
+    let is_outdated = |note: &Note| {
+        matches!(note, Note::CommitWithheld { .. }) && event.notes.iter().any(is_commit)
+    };
+
     event
         .notes
         .iter()
-        .filter(|(_, note)| weight(note) > 0)
+        .filter(|(_, note)| weight(note) > 0 && !is_outdated(note))
         .max_by_key(|(_, note)| weight(note))
 }
 
@@ -471,6 +477,23 @@ mod tests {
         assert_eq!(count(&all, "its write succeeded"), 1);
         assert_eq!(count(&all, "its write was overwritten"), 0);
         assert!(count(&all, "ignores a response") > 0);
+    }
+
+    #[test]
+    fn a_commit_outranks_its_withholding_in_the_same_event() {
+        use raftworks_sim::{CommitReason, Index, Term};
+
+        let withheld = Note::CommitWithheld {
+            index: Index(1),
+            term: Term(1),
+        };
+        let committed = Note::CommitAdvanced {
+            index: Index(3),
+            reason: CommitReason::Majority,
+        };
+        let mut event = run_of("servers 1\n", 1_000_000).world().event().clone();
+        event.notes = vec![(ServerId(1), withheld), (ServerId(1), committed)];
+        assert_eq!(event_sentence(&event).text, "S1 commits entry 3.");
     }
 
     #[test]

@@ -32,7 +32,9 @@ mod words;
 
 pub(crate) use actions::action_sentence;
 pub use commands::{CommandName, action_label, invitation_label, read_label, write_label};
+pub(crate) use decisions::entry_range;
 pub use decisions::{entries, entry};
+pub(crate) use events::main_note;
 pub use events::{
     event_sentence, event_with_terms, initial_sentence, last_event_sentence, last_event_text,
 };

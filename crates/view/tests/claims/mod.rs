@@ -17,7 +17,7 @@
 //! - `health_check`: the oracles for the note beside an action.
 //! - `history`: the oracles for the report of `raftworks run --explain`.
 //! - `words`: the oracles for the words on messages and labels, at every event.
-//! - `panels`: the oracles for Events, Requests and Failure detection, on the runs of `words`.
+//! - `panels`, `rows`: the oracles for Failure detection, Events and Requests, on the runs of `words`.
 //! - `reports`: the oracles for everything else.
 
 mod fates;
@@ -28,6 +28,7 @@ mod journal;
 mod panels;
 mod reports;
 mod requests;
+mod rows;
 mod rule_examples;
 pub(crate) mod runs;
 mod status;

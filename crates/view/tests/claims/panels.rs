@@ -1,29 +1,19 @@
-//! The oracles for three of Explore's panels: Events, Requests and Failure detection.
+//! The oracle for Explore's Failure detection panel, and the check of each row of Events.
 //!
-//! They read the panels' English text, and compare it with the servers before and after each event
-//! and with the messages sent. They use neither the core's notes nor the event index.
-//!
-//! Some claims are no longer made, because they were false with a rule disabled. Their oracles stay,
-//! in case the wording returns.
+//! It compares the panel's text with the servers before and after each event. It uses neither the
+//! core's notes nor the event index.
 
 use std::collections::BTreeMap;
 
-use raftworks_check::OperationRecord;
-use raftworks_check::history::OperationStatus;
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::host::host_index;
-use raftworks_sim::{
-    Address, Body, CommandKind, CommandResult, EventKind, Host, Index, Invocation, MessageKind,
-    Packet, Role, ServerId, Time,
-};
-use raftworks_view::describe::event_sentence;
+use raftworks_sim::{EventKind, Host, Role, ServerId, Time};
 use raftworks_view::i18n;
-use raftworks_view::panels::operations::describe_operation;
+use raftworks_view::panels::events::event_text;
 use raftworks_view::panels::state::state;
 use raftworks_view::selection::Selection;
 
-/// The number of requests to check at the end of a run. Each sentence reads the whole history.
-const MAX_REQUESTS: usize = 40;
+use super::rows::Oracles;
 
 /// The facts about a run that outlast an event.
 #[derive(Default)]
@@ -43,10 +33,15 @@ struct ServerFacts {
 
 impl Observations {
     /// Checks the panels after an event, and returns the first false statement.
-    pub(super) fn check_event(&mut self, run: &Run, before: &[Host]) -> Result<(), String> {
+    pub(super) fn check_event(
+        &mut self,
+        oracles: &Oracles,
+        run: &Run,
+        before: &[Host],
+    ) -> Result<(), String> {
         let world = run.world();
-        let text = event_sentence(world.event()).text;
-        if !is_event_true(&text, world, before) {
+        let text = event_text(world);
+        if !oracles.is_row_true(&text, world, before) {
             return Err(format!("Events: {text}\n  {:?}", world.event()));
         }
 
@@ -126,173 +121,4 @@ fn role(host: &Host) -> (Role, bool) {
 
 fn is_leading(host: &Host) -> bool {
     role(host) == (Role::Leader, true)
-}
-
-/// Returns whether the claims in `text`, a row of Events, are true. A row may make none of them.
-fn is_event_true(text: &str, world: &ScenarioWorld, before: &[Host]) -> bool {
-    let event = world.event();
-    if text.contains("no effect") {
-        return event.sent.is_empty();
-    }
-
-    // The other claims are about the server with which the row starts.
-    let numbers: Vec<u64> = text
-        .split(|c: char| !c.is_ascii_digit())
-        .filter_map(|digits| digits.parse().ok())
-        .collect();
-    let name = text.split(' ').next().unwrap_or_default();
-    let Some(Ok(server)) = name.strip_prefix('S').map(str::parse) else {
-        return true;
-    };
-    let id = ServerId(server);
-    let (Some(old), Some(host)) = (before.get(host_index(id)), world.host(id)) else {
-        return true;
-    };
-    let (old, new) = (old.node(), host.node());
-
-    let delivered = match &event.kind {
-        EventKind::Delivered {
-            packet: Some(Packet::Raft(message)),
-            ..
-        } => Some(message),
-        _ => None,
-    };
-    let entries = match delivered.map(|message| &message.body) {
-        Some(Body::AppendEntries { entries, .. }) => &entries[..],
-        _ => &[],
-    };
-    let mut appends = event
-        .sent
-        .iter()
-        .filter(|id| id.kind == MessageKind::AppendEntries);
-
-    if text.contains("resets its election timer") {
-        // A stopped clock and a fixed timeout can give the same deadline again.
-        let is_plausible = |timer: Time| {
-            let left_us = timer
-                .0
-                .saturating_sub(host.clock().local_time(world.now()).0);
-            left_us >= new.config().election_timeout_min_us
-        };
-        // A learner keeps a deadline too, but reports none until it may campaign.
-        old.timer() != new.timer() || new.timer().is_none_or(is_plausible)
-    } else if text.contains("has persisted its own vote") {
-        host.disk().hard_state().voted_for == Some(id)
-    } else if text.contains("because of a conflict") {
-        entries.iter().any(|entry| {
-            let term = old.log().term_at(entry.index);
-            term.is_some_and(|term| term != entry.term)
-        })
-    } else if text.contains("already has the entries") {
-        entries
-            .iter()
-            .all(|entry| old.log().get(entry.index).is_none_or(|own| own == entry))
-    } else if text.contains("receives entr") {
-        entries.last().map(|entry| entry.index) == Some(Index(numbers[numbers.len() - 2]))
-    } else if text.contains("refused an AppendEntries, and sends it another") {
-        let body = delivered.map(|message| &message.body);
-        matches!(body, Some(Body::AppendEntriesRejected { .. }))
-            && appends.any(|sent| sent.to == Address::Server(ServerId(numbers[1])))
-    } else if text.contains("sends heartbeats") {
-        old.is_leader() && appends.next().is_some()
-    } else if text.contains("steps down") && text.contains("is in term") {
-        let other = world.host(ServerId(numbers[1]));
-        other.is_some_and(|other| other.node().term().0 == numbers[2])
-    } else if text.contains("it sees term") {
-        old.term().0 < numbers[1] && new.term().0 >= numbers[1]
-    } else if text.contains("is less up to date") {
-        let [.., their_index, their_term, index, term] = numbers[..] else {
-            return false;
-        };
-        (their_term, their_index) < (term, index)
-    } else {
-        true
-    }
-}
-
-/// Checks the sentences of Requests at the end of a run, and returns the first false one.
-///
-/// The oracle compares values and times, while the panel orders events and indexes.
-pub(super) fn check_requests(run: &Run) -> Result<(), String> {
-    let history = run.world().history();
-    let records: Vec<&OperationRecord> = history.records().collect();
-    for record in records.iter().rev().take(MAX_REQUESTS) {
-        let text = describe_operation(run, record.number).unwrap();
-        if !is_request_true(&text, record, &records) {
-            return Err(format!("Requests: {text}"));
-        }
-    }
-    Ok(())
-}
-
-fn is_request_true(text: &str, record: &OperationRecord, all: &[&OperationRecord]) -> bool {
-    if text.contains("may still take effect") {
-        return written_value(record).is_some() && !text.contains("took effect");
-    }
-    let OperationStatus::Completed {
-        at,
-        outcome: CommandResult::Value { value },
-        ..
-    } = &record.status
-    else {
-        return !text.contains("stale:");
-    };
-
-    // The values of the key, each with the time from which it was current.
-    let key = record.invocation.key();
-    let mut writes: Vec<_> = all
-        .iter()
-        .filter(|write| write.invocation.key() == key)
-        .filter_map(|write| {
-            let effect = write
-                .effect
-                .as_ref()
-                .filter(|effect| effect.outcome == CommandResult::Done)?;
-            Some((
-                effect.at.time,
-                effect.index,
-                written_value(write)?,
-                write.returned(),
-            ))
-        })
-        .collect();
-    writes.sort_unstable();
-    let value = value.as_deref();
-
-    let (sent, returned) = (record.invoked.time, at.time);
-    let is_current_at = |time: Time| {
-        let earlier = writes.iter().rfind(|write| write.0 < time);
-        earlier.map(|write| write.2) == value
-            || writes
-                .iter()
-                .any(|write| write.0 == time && Some(write.2) == value)
-    };
-    let mut times = vec![sent];
-    times.extend(writes.iter().map(|write| write.0));
-    times.extend(record.effect.as_ref().map(|effect| effect.at.time));
-    times.retain(|time| (sent..=returned).contains(time) && is_current_at(*time));
-
-    if let Some((_, point)) = text.split_once("as of ").or(text.split_once("effect at ")) {
-        let is_named = |time: &Time| point.starts_with(&i18n::time(time.0));
-        return times.iter().any(is_named) && !text.contains("stale:");
-    }
-    if text.contains("stale:") {
-        let replaces = |other: &&OperationRecord| {
-            other.invocation.key() == key
-                && written_value(other).is_some_and(|written| Some(written) != value)
-                && other.returned().is_some_and(|at| at.time <= sent)
-        };
-        return all.iter().any(replaces);
-    }
-    true
-}
-
-fn written_value(record: &OperationRecord) -> Option<&str> {
-    let Invocation::Command(command) = &record.invocation else {
-        return None;
-    };
-    match command.kind() {
-        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => Some(value),
-        CommandKind::Get => None,
-    }
 }

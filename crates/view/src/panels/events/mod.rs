@@ -4,11 +4,13 @@
 //! obtain captions.
 
 pub mod filter;
+mod reasons;
 pub mod search;
 
 use std::collections::BTreeMap;
 
 use raftworks_scenario::Run;
+pub use reasons::event_text;
 
 use super::virtual_list::VirtualList;
 use crate::selection::Selection;
@@ -91,10 +93,7 @@ impl CaptionCache {
         for number in missing {
             cursor.skip_to_checkpoint(run, number);
             while cursor.moment() <= number && cursor.step(run).is_some() {}
-            if let Some(event) = cursor.world().last_event() {
-                self.by_event
-                    .insert(number, describe::event_sentence(event).text);
-            }
+            self.by_event.insert(number, event_text(cursor.world()));
         }
     }
 }
@@ -192,14 +191,12 @@ mod tests {
             let now: Vec<&EventRow> = view.rows.iter().filter(|row| row.is_current).collect();
             assert_eq!(now.len(), usize::from(moment > 0));
             for row in now {
-                let event = run.world().last_event().unwrap();
-                assert_eq!(row.text, describe::event_sentence(event).text);
+                assert_eq!(row.text, event_text(run.world()));
                 assert_eq!((row.number + 1, Some(row.row)), (moment, view.current));
             }
             for row in &view.rows {
                 assert_eq!(row.is_future, row.number >= moment);
-                let event = run.event_at(row.number).unwrap();
-                assert_eq!(row.text, describe::event_sentence(&event).text);
+                assert_eq!(row.text, event_text(&run.world_at(row.number + 1)));
             }
         }
     }
@@ -237,8 +234,7 @@ mod tests {
         run.seek(3_000);
         let other = list(&run, &mut captions, 1);
         for row in &other.rows {
-            let event = run.event_at(row.number).unwrap();
-            assert_eq!(row.text, describe::event_sentence(&event).text);
+            assert_eq!(row.text, event_text(&run.world_at(row.number + 1)));
         }
     }
 

@@ -5,8 +5,9 @@
 
 use raftworks_scenario::{Run, RunCursor};
 
+use super::event_text;
 use super::filter::EventFilter;
-use crate::{describe, t};
+use crate::t;
 
 /// Cost of replaying one event, relative to checking one summary.
 const REPLAY_COST: u64 = 60;
@@ -90,8 +91,7 @@ impl EventSearch {
         let replayed = self.next_event + 1 - cursor.moment();
         while cursor.moment() < self.next_event && cursor.step(run).is_some() {}
 
-        let event = cursor.step(run).and_then(|world| world.last_event());
-        let caption = event.map(|event| describe::event_sentence(event).text);
+        let caption = cursor.step(run).map(event_text);
         (caption.unwrap_or_default(), replayed)
     }
 }
@@ -112,7 +112,7 @@ mod tests {
 
     use super::*;
     use crate::panels::events::filter::EventCategory;
-    use crate::run_of;
+    use crate::{describe, run_of};
 
     const SCENARIO: &str = "servers 3\nclient pause 20ms\nloss 3%\nat 600ms crash 1 2\n\
                             at 700ms restart 1\nat 800ms restart 2\n";

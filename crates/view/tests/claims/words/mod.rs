@@ -26,6 +26,7 @@ use raftworks_view::describe::{MAX_LABEL_CHARS, Narrator};
 use raftworks_view::recording::examples::EXAMPLES;
 use raftworks_view::scenarios;
 
+use super::rows::Oracles;
 use super::{generate, panels, runs, seeds};
 
 /// Number of events to check in each run.
@@ -114,6 +115,7 @@ fn first_falsehood(
     scenario: Arc<Scenario>,
     until: Time,
     phrases: &Phrases,
+    oracles: &Oracles,
     tamper: fn(&str) -> String,
 ) -> Option<String> {
     let seed = scenario.seed;
@@ -127,7 +129,7 @@ fn first_falsehood(
         if run.next_event_by(until).is_none() {
             break;
         }
-        if let Err(falsehood) = observations.check_event(&run, before) {
+        if let Err(falsehood) = observations.check_event(oracles, &run, before) {
             return Some(falsehood);
         }
 
@@ -166,7 +168,7 @@ fn first_falsehood(
             }
         }
     }
-    panels::check_requests(&run).err()
+    oracles.check_requests(&run).err()
 }
 
 /// Returns a random scenario. Some have a rule disabled throughout, and some hide details.
@@ -216,16 +218,17 @@ fn fixed_scenarios() -> Vec<Arc<Scenario>> {
 #[test]
 fn every_word_in_the_picture_is_true() {
     let phrases = Phrases::new();
+    let oracles = Oracles::new();
     let mut failures = Vec::new();
     for (number, scenario) in fixed_scenarios().into_iter().enumerate() {
         let until = scenario.until;
-        let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
+        let failure = first_falsehood(scenario, until, &phrases, &oracles, str::to_owned);
         failures.extend(failure.map(|failure| format!("scenario {number}: {failure}")));
     }
 
     for seed in seeds(0..150).chain(REGRESSION_SEEDS) {
         let (scenario, until) = random_scenario(seed);
-        let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
+        let failure = first_falsehood(scenario, until, &phrases, &oracles, str::to_owned);
         failures.extend(failure.map(|failure| format!("seed {seed}: {failure}")));
     }
 
@@ -233,7 +236,8 @@ fn every_word_in_the_picture_is_true() {
         failures.extend(
             phrases
                 .unseen()
-                .iter()
+                .into_iter()
+                .chain(oracles.unseen().map(|phrase| phrase as &str))
                 .map(|phrase| format!("never checked: {phrase}")),
         );
     }
@@ -250,13 +254,21 @@ fn detects_wrong_counts_names_and_reasons() {
         |text| text.replace("times out early, candidate", "times out, now candidate"),
     ];
     let phrases = Phrases::new();
+    let oracles = Oracles::new();
     let text =
         "servers 5\nmembers 1 2 3 4 5 quorums 4 2\nlog 5: 1\nlog 1: term 1\nat 1ms timeout 1\n";
     let scenarios = [text, "servers 5\n"].map(|text| Arc::new(Scenario::parse(text).unwrap()));
 
     let detects = |tamper| {
         scenarios.iter().any(|scenario| {
-            first_falsehood(Arc::clone(scenario), Time(500_000), &phrases, tamper).is_some()
+            first_falsehood(
+                Arc::clone(scenario),
+                Time(500_000),
+                &phrases,
+                &oracles,
+                tamper,
+            )
+            .is_some()
         })
     };
 
