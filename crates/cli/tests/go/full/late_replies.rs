@@ -119,3 +119,22 @@ fn opening_finds_a_leader_that_resends_a_snapshot_after_a_late_refusal() {
         assert_says(&lab.expect(1, LATE_REFUSAL), &phrases);
     }
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn opening_finds_other_forms_of_that_bug() {
+    for (old, new) in [
+        ("last <= r.matchIndex[peer]", "last < r.matchIndex[peer]"),
+        ("result.Next = r.commitIndex + 1", "result.Next = previous"),
+        (
+            "smaller(result.Next, r.nextIndex[peer])",
+            "larger(1, r.nextIndex[peer]-1)",
+        ),
+    ] {
+        let lab = Lab::with_flaw("none")
+            .with_edits(TRUSTS_LATE_REFUSAL)
+            .with_edits(IGNORES_PASSED_SNAPSHOT)
+            .with(old, new);
+        assert_says(&lab.expect(1, LATE_REFUSAL), &["FAILED: Liveness"]);
+    }
+}
