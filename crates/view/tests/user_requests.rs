@@ -115,8 +115,13 @@ fn a_write_of_the_setup_is_listed_once_the_user_resends_it() {
     assert!(newest_line(&run).unwrap().contains("wins the election"));
 
     act(&mut run, "duplicate request", 500);
-    assert_story(&run, &["Your write x = 3 is resent to S1"]);
-    assert_eq!(requests(&run).len(), 1);
+    assert_eq!(
+        requests(&run),
+        [
+            "Your write x = 3 is resent to S1, but the client keeps its first result",
+            "A duplicate of your write x = 3 is skipped"
+        ]
+    );
 }
 
 #[test]
