@@ -154,14 +154,20 @@ impl Work {
     /// Returns the actions at the end of `actions` that one command performed.
     pub fn last_command<'a>(&self, actions: &'a [RunAction]) -> &'a [RunAction] {
         let group = self.groups.iter().rfind(|group| actions.ends_with(group));
-        let length = group.map_or_else(|| ungrouped_length(actions.last_chunk()), Vec::len);
+        let length = group.map_or_else(
+            || ungrouped_length(actions.last_chunk(), actions.last_chunk()),
+            Vec::len,
+        );
         &actions[actions.len().saturating_sub(length)..]
     }
 
     /// Returns the actions at the start of `actions` that one command performed.
     pub fn first_command<'a>(&self, actions: &'a [RunAction]) -> &'a [RunAction] {
         let group = self.groups.iter().rfind(|group| actions.starts_with(group));
-        let length = group.map_or_else(|| ungrouped_length(actions.first_chunk()), Vec::len);
+        let length = group.map_or_else(
+            || ungrouped_length(actions.first_chunk(), actions.first_chunk()),
+            Vec::len,
+        );
         &actions[..length.min(actions.len())]
     }
 }
@@ -179,11 +185,19 @@ impl BranchState {
 }
 
 /// Returns the number of actions in a command that has no recorded group, as in a link. `pair` is
-/// the next two actions to undo or redo, in the order of the run.
+/// the next two actions to undo or redo, and `triple` the next three, in the order of the run.
 ///
-/// The playground may insert `TakeOver` directly before the user's action, or `StopRetrying`
-/// directly after it. The two then form one step, and so do the two directions of a link.
-fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
+/// The playground may insert `TakeOver` directly before the user's action, and `StopRetrying`
+/// directly after it. They then form one step, and so do the two directions of a link.
+fn ungrouped_length(pair: Option<&[RunAction; 2]>, triple: Option<&[RunAction; 3]>) -> usize {
+    if let Some([first, _, last]) = triple
+        && first.action == Action::TakeOver
+        && last.action == Action::StopRetrying
+        && first.number + 2 == last.number
+    {
+        return 3;
+    }
+
     let is_one_step = pair.is_some_and(|[first, second]| {
         let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;
         (is_implied || is_reverse(&first.action, &second.action))
