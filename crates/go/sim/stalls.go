@@ -57,7 +57,7 @@ func (n *Node) stallAt(op *operation, holdsLock bool) {
 // stall is for this call.
 //
 // The stall takes the next call to the server that has replied last. Other servers may be unreachable, and
-// an implementation that has one call per peer would be blocked for them in vain.
+// an implementation that has one call per peer would stop sending to them.
 func (n *Node) lengthenCall(to uint64) func(<-chan Message) (Message, bool) {
 	request := &n.stall
 	if !request.isForCall() || request.hasChosenCall || to != n.lastReplier {
