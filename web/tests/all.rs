@@ -18,6 +18,7 @@ mod editor;
 mod embed;
 #[cfg(target_arch = "wasm32")]
 mod expectations;
+#[cfg(target_arch = "wasm32")]
 mod experiments;
 #[cfg(target_arch = "wasm32")]
 mod explore;
