@@ -1,4 +1,4 @@
-## Rows of Events that give a reason, which the state of the cluster must bear out
+## Rows of Events that give a reason, which the state of the cluster must confirm
 
 reason-conflict = a conflict with the leader's log
 reason-conflict-with-message = a conflict with the entries that it received

@@ -1,7 +1,7 @@
 //! Decides which of the user's actions stop a scenario's script.
 //!
 //! A caption describes the run that its author saw. Even one write shifts the index of every later
-//! entry, so the script stops rather than go on to say something false.
+//! entry, so the script stops before it says something false.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind};
