@@ -6,7 +6,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::package::SOURCES;
 use crate::patch::{enter, replace_once};
 use crate::{Overlay, hash, io_error, read};
 
@@ -80,6 +79,7 @@ pub(crate) fn overlay(
     path: &str,
     directory: &Path,
     dependencies: &[PathBuf],
+    driver_hash: &str,
     options: &LabOptions,
 ) -> Result<Overlay, String> {
     let sources = go_files(directory)?;
@@ -95,7 +95,7 @@ pub(crate) fn overlay(
         files.extend(without_annotations(tester)?);
     }
 
-    let version = version(&sources, dependencies)?;
+    let version = version(&sources, dependencies, driver_hash)?;
     let main = main_package(path, directory, &sources, make, &version, options);
     files.insert(directory.join("raftworks_main").join("main.go"), main);
     Ok(files)
@@ -103,13 +103,17 @@ pub(crate) fn overlay(
 
 /// Returns a hash of all code that decides a lab's results: its `sources`, the packages that it
 /// imports, and our driver.
-fn version(sources: &Overlay, dependencies: &[PathBuf]) -> Result<String, String> {
+fn version(
+    sources: &Overlay,
+    dependencies: &[PathBuf],
+    driver_hash: &str,
+) -> Result<String, String> {
     let mut texts: Vec<String> = sources.values().cloned().collect();
     // An import that does not exist has no folder, and the compiler will report it.
     for folder in dependencies.iter().filter(|folder| folder.is_dir()) {
         texts.extend(go_files(folder)?.into_values());
     }
-    Ok(hash(&(texts, SOURCES))[..VERSION_DIGITS].to_owned())
+    Ok(hash(&(texts, driver_hash))[..VERSION_DIGITS].to_owned())
 }
 
 /// Returns the source of the main package, which passes the lab's constructor `make` to our driver.
