@@ -50,7 +50,7 @@ class Node:
     - describe(message): the message's `info`.
     """
 
-    capabilities = {}
+    capabilities: dict = {}
 
     def send(self, to, message):
         """Sends a message, which can be any JSON value."""

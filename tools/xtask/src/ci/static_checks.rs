@@ -33,6 +33,14 @@ pub(crate) fn ruff() -> TaskResult {
     run(command(&ruff).args(["format", "--no-cache", "--check"]))
 }
 
+/// Checks the functions of the Python client that have type hints.
+pub(crate) fn mypy() -> TaskResult {
+    run(command(tools::mypy()?)
+        .arg("--cache-dir")
+        .arg(crate::workspace::target("mypy"))
+        .arg("clients/python/raftworks.py"))
+}
+
 /// Checks the formatting of Go.
 pub(crate) fn gofmt() -> TaskResult {
     // `gofmt` lists the files that it would change, but still succeeds.

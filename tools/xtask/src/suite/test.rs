@@ -107,6 +107,7 @@ fn static_checks() -> Vec<Step> {
             static_checks::ruff,
         )
         .needs(&[PYTHON, PythonVenv]),
+        Step::new("mypy", "types of Python", static_checks::mypy).needs(&[PYTHON, PythonVenv]),
         Step::new("gofmt", "formatting of Go", static_checks::gofmt).needs(&[GO]),
         Step::new("clippy", "lints of Rust", static_checks::clippy).needs(&[ReferenceRust]),
     ]

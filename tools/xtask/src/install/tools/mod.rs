@@ -25,6 +25,7 @@ const LYCHEE_VERSION: &str = "0.24.2";
 const PRETTIER_VERSION: &str = "3.10.3";
 const OXLINT_VERSION: &str = "1.100.0";
 const RUFF: &str = "ruff==0.17.8";
+const MYPY: &str = "mypy==2.5.0";
 /// Target triple of the playground.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
@@ -105,6 +106,11 @@ pub(crate) fn oxlint() -> TaskResult<PathBuf> {
 /// Installs Ruff, and returns the path of its program.
 pub(crate) fn ruff() -> TaskResult<PathBuf> {
     Ok(python(&[RUFF], "needed to check the Python code")?.join("ruff"))
+}
+
+/// Installs mypy, and returns the program's path.
+pub(crate) fn mypy() -> TaskResult<PathBuf> {
+    Ok(python(&[MYPY], "needed to check the types of Python code")?.join("mypy"))
 }
 
 /// Installs mdBook, and returns its `bin` directory.
