@@ -31,17 +31,17 @@ impl SkippedStep {
             return None;
         };
 
-        let (undone, reason) = match skipped {
-            Some(reason) => (action.to_string(), reason.clone()),
+        let (undone, reason) = if let Some(reason) = skipped {
+            (action.to_string(), reason.clone())
+        } else {
             // A restart can start some of its servers, and fail for the others.
-            None => {
-                let reason = event.restart_failure()?;
-                let failed = event.failed_restarts.iter().map(ToString::to_string);
-                (
-                    format!("restart {}", failed.collect::<Vec<_>>().join(" ")),
-                    reason,
-                )
-            }
+            let reason = event.restart_failure()?;
+            let failed: Vec<String> = event
+                .failed_restarts
+                .iter()
+                .map(ToString::to_string)
+                .collect();
+            (format!("restart {}", failed.join(" ")), reason)
         };
         Some(SkippedStep {
             time_us: event.time.0,

@@ -4,7 +4,7 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Address, Body, Command, CommandResult, Effect, Event, EventKind, Invocation,
-    LossReason, Message, MessageId, MessageKind, Note, Packet, ResponseBody, ServerId,
+    LossReason, Message, MessageId, MessageKind, Note, Packet, ResponseBody, ServerId, SkipReason,
 };
 
 use super::actions::action_sentence;
@@ -104,27 +104,27 @@ pub fn event_sentence(event: &Event) -> Sentence {
             sentence!("action-from-outside", text)
         }
         EventKind::Acted {
-            groups,
-            skipped: None,
-            ..
-        } if !event.failed_restarts.is_empty() => partial_restart_sentence(event, &groups[0]),
-        EventKind::Acted {
             action,
             groups,
             skipped,
             ..
-        } => match common_fault_sentence(action, groups) {
-            Some(sentence) if skipped.is_none() => sentence,
+        } => match (
+            event.restart_failure(),
+            common_fault_sentence(action, groups),
+        ) {
+            (Some(reason), _) if skipped.is_none() => {
+                partial_restart_sentence(event, &groups[0], &reason)
+            }
+            (_, Some(sentence)) if skipped.is_none() => sentence,
             _ => action_sentence(action, groups, skipped.as_ref()),
         },
     }
 }
 
 /// Describes a restart of `targets` that left some of them down.
-fn partial_restart_sentence(event: &Event, targets: &[ServerId]) -> Sentence {
+fn partial_restart_sentence(event: &Event, targets: &[ServerId], reason: &SkipReason) -> Sentence {
     let mut started = targets.to_vec();
     started.retain(|id| !event.failed_restarts.contains(id));
-    let reason = event.restart_failure().expect("a restart has failed");
     let text = t!("action-restart-partly", servers = servers(&started), reason);
     sentence!("action-from-outside", text)
 }
@@ -494,6 +494,16 @@ mod tests {
         let mut event = run_of("servers 1\n", 1_000_000).world().event().clone();
         event.notes = vec![(ServerId(1), withheld), (ServerId(1), committed)];
         assert_eq!(event_sentence(&event).text, "S1 commits entry 3.");
+    }
+
+    #[test]
+    fn a_restart_names_the_server_that_stays_down() {
+        let scenario = "servers 3\nat 1s crash 2 3\nthen disk 2 corrupt\nat 2s restart down\n";
+        let expected = "Restart S3 from the state on disk. S2 cannot start, because a record on \
+                        its disk fails its checksum.";
+        let mut run = run_of(scenario, 1_999_999);
+        let event = run.next_event_by(raftworks_sim::Time(2_000_000)).unwrap();
+        assert_eq!(event_sentence(event).text, expected);
     }
 
     #[test]
