@@ -23,6 +23,25 @@ fn throughput_counts_every_request() {
     assert!((999.0..=1000.5).contains(&rate), "{result}");
 }
 
+#[test]
+fn an_outage_that_is_beyond_p99_is_named() {
+    let report = |steps: &str| {
+        let text = format!("servers 1\nuntil 20s\nclient pause 10ms timeout 200ms\n{steps}");
+        let path = file("outage.raft", text.as_bytes());
+        stdout(&raftworks(&[
+            "bench",
+            &path,
+            "--metric=latency",
+            "--seeds=0..1",
+        ]))
+    };
+
+    let outage = report("at 5s crash all\nat 8s restart all\n");
+    let note = "Note: 1 request took over ten times as long as p99, up to 3";
+    assert!(outage.contains(note), "{outage}");
+    assert!(!report("").contains("Note:"));
+}
+
 mod slow {
     use super::*;
     use crate::common::stderr;
@@ -39,7 +58,7 @@ mod slow {
                         at 5s crash all; at 15s restart all";
         let result = &results("bench --metric latency --seeds 0..1", scenario)[0];
         assert!(result["samples"].as_u64() > Some(100_000), "{result}");
-        assert!(result["p99"].as_f64() > Some(1_000.0), "{result}");
+        assert!(result["max"].as_f64() > Some(10_000.0), "{result}");
     }
 
     #[test]

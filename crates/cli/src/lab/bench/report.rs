@@ -1,7 +1,9 @@
 //! Formats the measurements of one metric, with a row for each variant of the scenario.
 
 use raftworks_labs::experiment::labels::metric_labels;
+use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
+use raftworks_labs::experiment::statistics::Sample;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport};
 use serde_json::Value;
 
@@ -9,6 +11,7 @@ use crate::lab::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportVerdict, TextReport, format_ratio, insert_ratio,
     nothing_measured, rounded, sample_headings, sample_record, sample_row,
 };
+use crate::lab::table::cell;
 use crate::output::counted;
 
 impl PrintableReport for BenchmarkReport {
@@ -96,6 +99,11 @@ fn notes(report: &BenchmarkReport) -> Vec<String> {
         if let Some(coverage) = report.describe_coverage(index) {
             notes.push(labeled("Note", &coverage));
         }
+        if *metric == Metric::Latency
+            && let Some(tail) = hidden_tail(&report.samples[index])
+        {
+            notes.push(labeled("Note", &tail));
+        }
         // With a single variant, the verdict gives the reason.
         if let Some(reason) = report.failures[index]
             && variants.len() > 1
@@ -104,4 +112,21 @@ fn notes(report: &BenchmarkReport) -> Vec<String> {
         }
     }
     notes
+}
+
+/// Describes the requests that took over ten times as long as p99. An outage in a long run can
+/// affect less than 1% of them, and so change no percentile in the table.
+fn hidden_tail(latencies_ms: &Sample) -> Option<String> {
+    let limit_ms = 10.0 * latencies_ms.p99()?;
+    let values = latencies_ms.values().iter().copied();
+    let slow: Vec<f64> = values
+        .filter(|&ms| ms.is_finite() && ms > limit_ms)
+        .collect();
+
+    let slowest_ms = slow.iter().copied().reduce(f64::max)?;
+    Some(format!(
+        "{} took over ten times as long as p99, up to {} ms.",
+        counted(slow.len(), "request"),
+        cell(slowest_ms)
+    ))
 }
