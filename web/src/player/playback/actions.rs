@@ -14,7 +14,7 @@ impl Playback {
     /// Performs the actions of one command at the playhead, and shows a notice if all of them are
     /// skipped. Any later events are kept in a separate branch.
     ///
-    /// An action that [takes over](Playback::takes_over) stops the scenario's script.
+    /// An action that takes over stops the scenario's script.
     pub fn act(&mut self, actions: Vec<Action>) {
         if actions.is_empty() || self.origin == Origin::Finished {
             return;
