@@ -62,7 +62,6 @@ pub fn print() {
     for workload in &WORKLOADS {
         print_table(workload, valgrind);
     }
-    println!("noraft's entries carry no commands, so its results exclude payloads");
     check_budgets();
 }
 
