@@ -122,11 +122,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             return self.poll_restore();
         }
 
-        let first = self.applied.next();
         let last = self.last_to_apply().min(self.apply_limit);
-        if last < first {
+        if last <= self.applied {
             return None;
         }
+
+        let first = self.applied.next();
         self.applied = last;
         Some(Output::Apply { first, last })
     }

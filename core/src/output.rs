@@ -22,6 +22,8 @@ use crate::types::{Index, ReadId, ServerId, Term, WriteId};
 /// An action for the application to perform, returned by [`Server::poll`](crate::Server::poll).
 /// Handle outputs in order.
 #[derive(Clone, PartialEq, Eq, Debug)]
+// Use an explicit tag, as `Body` does: a niche-encoded tag is slower to decode.
+#[repr(usize)]
 pub enum Output<C> {
     /// Persist this write and [its entries](crate::Server::entries_of), then call
     /// [`Server::written`](crate::Server::written). You can keep driving the server while the write

@@ -348,6 +348,12 @@ impl Progress {
         advanced
     }
 
+    /// Returns whether replication has nothing left to do: the follower has caught up, and has
+    /// acknowledged the whole log, which ends at `last`.
+    pub(crate) fn is_idle(&self, last: Index) -> bool {
+        self.match_index == last && self.mode == Mode::Replicate && self.catch_up.done
+    }
+
     /// Handles an acknowledgment up to `index` and returns whether the match index advanced.
     /// `current` is the leader's current round.
     pub(crate) fn on_accepted(&mut self, index: Index, current: Round) -> bool {

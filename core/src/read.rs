@@ -324,9 +324,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         if let Some((read, reason)) = self.refused_reads.pop_front() {
             return Some(Output::ReadRefused { read, reason });
         }
-        if self.reads.is_empty() {
-            return None;
-        }
 
         let position = self
             .reads

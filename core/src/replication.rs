@@ -366,8 +366,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             return None;
         }
 
+        // Once a quorum has acknowledged the current round, further replies confirm nothing new.
         let round_advanced = follower.on_reply(now, round);
-        if round_advanced {
+        if round_advanced && leader.confirmed_round < leader.round {
             self.confirm_round();
         }
 
@@ -381,9 +382,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn on_accepted(&mut self, from: ServerId, match_index: Index, round: Round) {
         let last = self.log.last().index;
         let only_acknowledged = self.config.rule_enabled(Rule::MatchAcknowledged);
+        let is_transferring = self.transfer_target().is_some();
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };
+
+        // An idle follower has nothing new to acknowledge, but any reply can advance a transfer.
+        if follower.is_idle(last) && !is_transferring {
+            return;
+        }
 
         // Entries that we have sent since the acknowledged request may yet be lost, so they do not
         // count (Figure 2).
