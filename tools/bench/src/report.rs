@@ -190,20 +190,25 @@ fn run_callgrind(library: &str, workload: &Workload, iterations: u64) -> Option<
 pub fn check_budgets() -> bool {
     let valgrind = has_valgrind();
     let find = |name: &str| WORKLOADS.iter().find(|workload| workload.name == name);
-    let (Some(single), Some(batched)) = (find("commit-3-1-16"), find("commit-3-64-16")) else {
+    let [Some(single), Some(batched), Some(idle)] =
+        ["commit-3-1-16", "commit-3-64-16", "idle-3"].map(find)
+    else {
         return false;
     };
     let single = measure::<Raftworks>(single, valgrind);
     let batched = measure::<Raftworks>(batched, valgrind);
+    let idle = measure::<Raftworks>(idle, valgrind);
 
     println!(
         "\n{:<44} {:>10} {:>8} {:>7}",
         "raftworks budgets for 3 servers", "measured", "budget", "ratio"
     );
-    let mut are_met = single.instructions.is_some() && batched.instructions.is_some();
-    if let (Some(single), Some(batched)) = (single.instructions, batched.instructions) {
-        are_met &= check_budget("instructions per commit", single, 5_500.0);
+    let instructions = [single.instructions, batched.instructions, idle.instructions];
+    let mut are_met = instructions.iter().all(Option::is_some);
+    if let [Some(single), Some(batched), Some(idle)] = instructions {
+        are_met &= check_budget("instructions per commit", single, 5_400.0);
         are_met &= check_budget("instructions per entry in a batch of 64", batched, 1_200.0);
+        are_met &= check_budget("instructions per heartbeat round", idle, 2_850.0);
     }
     are_met &= check_budget("messages per commit", single.messages, 4.0);
     are_met &= check_budget("allocations per commit", single.allocations, 5.0);
