@@ -11,7 +11,8 @@ use crate::t;
 /// The conditions that an event must meet to be listed. The default has none.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventFilter {
-    /// Text that the caption must contain, ignoring ASCII case and surrounding spaces.
+    /// Text that the caption must contain, ignoring ASCII case, the style of quotes, and spaces
+    /// around symbols and before units.
     pub text: String,
     /// The server at which the event happened, or one of those that an action targeted.
     pub server: Option<ServerId>,
@@ -45,6 +46,41 @@ impl EventFilter {
         let lane = server.0 as usize - 1;
         let is_target = lane < u32::BITS as usize && summary.target_mask() & (1 << lane) != 0;
         summary.lane() == Some(lane) || is_target
+    }
+}
+
+/// Returns `text` in a form that is the same however it was typed: `X = 4` and `x=4` are equal, and
+/// so are `250 µs` and `250us`.
+pub(super) fn searchable(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut previous = ' ';
+    let mut follows_space = false;
+    for c in text.chars().map(plain_char) {
+        if c.is_whitespace() {
+            follows_space = true;
+            continue;
+        }
+
+        // A space between words stays, or else `s1` would find "has 1".
+        let is_between_words = previous.is_ascii_alphanumeric() && c.is_ascii_alphanumeric();
+        let is_before_unit = previous.is_ascii_digit() && c.is_ascii_alphabetic();
+        if follows_space && is_between_words && !is_before_unit {
+            out.push(' ');
+        }
+        out.push(c);
+        previous = c;
+        follows_space = false;
+    }
+    out
+}
+
+/// Returns the lowercase key that people press for `c`. Phones replace quotes with curly ones.
+fn plain_char(c: char) -> char {
+    match c {
+        '‘' | '’' => '\'',
+        '“' | '”' => '"',
+        '\u{b5}' | '\u{3bc}' => 'u',
+        _ => c.to_ascii_lowercase(),
     }
 }
 

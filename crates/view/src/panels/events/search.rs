@@ -6,7 +6,7 @@
 use raftworks_scenario::{Run, RunCursor};
 
 use super::event_text;
-use super::filter::EventFilter;
+use super::filter::{EventFilter, searchable};
 use crate::t;
 
 /// Cost of replaying one event, relative to checking one summary.
@@ -16,7 +16,7 @@ const REPLAY_COST: u64 = 60;
 #[derive(Clone, Debug)]
 pub struct EventSearch {
     filter: EventFilter,
-    /// The filter's text, trimmed and in lower case.
+    /// The filter's text, in its [`searchable`] form.
     needle: String,
     /// The replay that yields captions, created on first use. It is never past `next_event`.
     cursor: Option<RunCursor>,
@@ -29,7 +29,7 @@ impl EventSearch {
     /// Creates a search that starts at the first event.
     pub fn new(filter: EventFilter) -> EventSearch {
         EventSearch {
-            needle: filter.text.trim().to_ascii_lowercase(),
+            needle: searchable(&filter.text),
             filter,
             cursor: None,
             next_event: 0,
@@ -72,7 +72,7 @@ impl EventSearch {
             let mut is_match = self.filter.matches_summary(summary, servers);
             if is_match && !self.needle.is_empty() {
                 let (caption, replayed) = self.replay_next(run);
-                is_match = caption.to_ascii_lowercase().contains(&self.needle);
+                is_match = searchable(&caption).contains(&self.needle);
                 budget = budget.saturating_sub(replayed * REPLAY_COST);
             }
 
@@ -161,6 +161,34 @@ mod tests {
         assert_eq!(find(&run, with_text(" Becomes LEADER ")), expected);
         assert!(find(&run, with_text("nothing says this")).is_empty());
         assert!(with_text("  ").is_empty());
+    }
+
+    #[test]
+    fn text_matches_however_it_is_spaced_and_quoted() {
+        let scenario = "servers 3\nat 1s write x=4\nat 1500ms write x=5\nat 1600ms latency 250us\n";
+        let run = run_of(scenario, 2_000_000);
+        for (shown, typed) in [
+            ("x = 4", &["x=4", "X =4", "x\u{a0}=\u{a0}4"][..]),
+            (
+                "becomes leader",
+                &["becomes  leader", "becomes\u{a0}leader"],
+            ),
+            ("'s vote", &["’s vote"]),
+            ("250", &["250us", "250 µs", "250\u{3bc}s"]),
+        ] {
+            let mut cursor = run.cursor_at(0);
+            let expected: Vec<u32> = (0..run.frontier() as u32)
+                .filter(|_| event_text(cursor.step(&run).unwrap()).contains(shown))
+                .collect();
+            assert!(!expected.is_empty(), "{shown}");
+            for text in typed {
+                assert_eq!(find(&run, with_text(text)), expected, "{text}");
+            }
+        }
+
+        // Words are not joined.
+        assert!(!find(&run, with_text("term 1")).is_empty());
+        assert!(find(&run, with_text("m1")).is_empty());
     }
 
     #[test]
