@@ -35,6 +35,8 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
+use crate::progress::with_spinner;
+
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -199,11 +201,11 @@ fn main() -> ExitCode {
     };
 
     output::exit_code(match command {
-        Command::Run(arguments) => run::run(&arguments),
+        Command::Run(arguments) => with_spinner("simulating", || run::run(&arguments)),
         Command::Fmt(arguments) => fmt::run(&arguments),
         Command::Fuzz(arguments) => fuzz::run(&arguments),
         Command::Merge(arguments) => merge::run(&arguments),
-        Command::Shrink(arguments) => fuzz::shrink::run(&arguments),
+        Command::Shrink(arguments) => with_spinner("shrinking", || fuzz::shrink::run(&arguments)),
         Command::New(arguments) => stages::new::run(&arguments),
         Command::Test(arguments) => stages::run(&arguments),
         Command::Go(Go::Fuzz(arguments)) => go::fuzz(*arguments),
@@ -212,7 +214,7 @@ fn main() -> ExitCode {
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),
-        Command::Render(arguments) => render::run(&arguments),
+        Command::Render(arguments) => with_spinner("simulating", || render::run(&arguments)),
         Command::Link(arguments) => link::run(&arguments),
         Command::Mdbook(arguments) => mdbook::run(&arguments),
         Command::Completions(arguments) => shell::completions(Arguments::command(), &arguments),

@@ -13,9 +13,9 @@ use raftworks_view::timeline::Position;
 
 use crate::diagnostic::with_help;
 use crate::output::{Inputs, SUCCESS, print, print_data, status, write_file};
-use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::resolve_position_option;
+use crate::{progress, recording_file, run_length};
 
 /// The size of the largest animated SVG, in kilobytes.
 const MAX_ANIMATION_KB: usize = 5_000;
@@ -134,6 +134,9 @@ fn seek_range(
         last.moment = last.moment.map(|moment| moment.saturating_sub(1));
     }
 
+    if first.moment.is_none() {
+        run_length::advance(run, first.time);
+    }
     first.seek(run);
     Ok((first, last))
 }
@@ -162,7 +165,8 @@ fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
 
     let end = run.end_with_captions().max(link_time.unwrap_or_default());
     let (from, until) = seek_range(&mut run, arguments, end, link_time)?;
-    crate::run_length::check_until(&run, until.time)?;
+    run_length::check_until(&run, until.time)?;
+    progress::set_activity("drawing");
     record(run, &arguments.options(from, until)).map_err(|error| too_large(&error.to_string()))
 }
 
@@ -173,6 +177,7 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
     }
 
     let recorded = recording_file::play(path)?;
+    progress::set_activity("drawing");
     if arguments.at.is_none() && arguments.from.is_none() && arguments.to.is_none() {
         let options = arguments.options(Position::default(), Position::at(recorded.opening_time()));
         return Ok(recorded.animation(&options));
@@ -182,6 +187,8 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
     run.seek(0);
     let end = run.frontier_time();
     let (from, until) = seek_range(&mut run, arguments, end, None)?;
+
+    progress::set_activity("drawing");
 
     // The scenario's captions were written for another run.
     let options = RecordOptions {

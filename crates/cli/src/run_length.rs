@@ -5,6 +5,7 @@ use raftworks_sim::Time;
 use raftworks_view::i18n::time;
 
 use crate::diagnostic::with_help;
+use crate::progress;
 
 /// Fails if `run` has stopped at the limit on its events.
 pub(crate) fn check(run: &Run) -> Result<(), String> {
@@ -29,6 +30,14 @@ pub(crate) fn error(limit: u64, at: Time) -> String {
 /// Fails if `run` would reach that limit before `end`.
 pub(crate) fn check_until(run: &Run, end: Time) -> Result<(), String> {
     let mut trial = run.fork();
+    advance(&mut trial, end);
     trial.seek_time(end);
     check(&trial)
+}
+
+/// Simulates the events of `run` up to `end`, and shows the progress.
+pub(crate) fn advance(run: &mut Run, end: Time) {
+    while run.next_event_by(end).is_some() {
+        progress::update_time(run.world().now(), end);
+    }
 }

@@ -26,6 +26,7 @@ mod outputs;
 mod planted_files;
 mod program_errors;
 mod program_schema;
+mod progress;
 mod pysyncobj;
 mod python;
 mod rasterize;

@@ -40,7 +40,7 @@ use totals::FuzzTotals;
 use crate::json_lines::LineWriter;
 use crate::output::{self, Inputs, counted, print, print_json, status, success_if};
 use crate::program::ProgramArguments;
-use crate::progress::{bar, interrupt_flag};
+use crate::progress::{bar, interrupt_flag, with_spinner};
 
 #[derive(Args)]
 #[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
@@ -326,7 +326,9 @@ impl Fuzzer<'_> {
         let failures = &self.totals.failures;
         let Some(program) = &mut self.program else {
             if let Some(directory) = directory {
-                shrink_and_save(&self.source, failures, directory, &self.stop)?;
+                with_spinner("shrinking", || {
+                    shrink_and_save(&self.source, failures, directory, &self.stop)
+                })?;
             }
             return Ok(Vec::new());
         };

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
-use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_harness::Harness;
 use raftworks_scenario::Scenario;
@@ -15,7 +14,7 @@ use super::failure::FuzzFailure;
 use super::run_seed::{FuzzSource, SourceArguments};
 use crate::output::{FAILURE, Inputs, SUCCESS, counted, print_data, status, write_file};
 use crate::program::{self, ProgramArguments};
-use crate::progress::interrupt_flag;
+use crate::progress::{self, interrupt_flag};
 
 /// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;
@@ -160,22 +159,18 @@ pub(crate) fn shrink(
     };
     let mut shrinker = Shrinker::new(scenario, seed, target)?;
 
-    let bar = ProgressBar::new_spinner();
-    let style = ProgressStyle::with_template("{spinner} {pos} runs, {msg}");
-    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
-
     while shrinker.runs() < max_runs && !stop.load(Ordering::Relaxed) {
         let is_done = shrinker.step(CANDIDATES_PER_BATCH);
         if is_done {
             break;
         }
-        bar.set_position(shrinker.runs());
-        let best = shrinker.best();
-        let steps = best.steps.len();
-        let servers = best.cluster.servers;
-        bar.set_message(format!("{steps} steps, {servers} servers"));
+        progress::update(|| {
+            let runs = counted(shrinker.runs() as usize, "run");
+            let steps = counted(shrinker.best().steps.len(), "step");
+            let servers = counted(shrinker.best().cluster.servers as usize, "server");
+            format!("shrinking, {steps} and {servers} after {runs}")
+        });
     }
-    bar.finish_and_clear();
 
     Some(ShrunkScenario {
         scenario: shrinker.as_test(),

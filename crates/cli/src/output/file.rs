@@ -7,11 +7,13 @@ use std::path::{Path, PathBuf};
 use raftworks_harness::replace_file;
 
 use crate::input::io_error;
+use crate::progress;
 
 /// Creates or replaces a file. If that fails, the old file is unchanged.
 ///
 /// The user has named `path`, so a symbolic link is followed, and a device or pipe is written to.
 pub(crate) fn write_file(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), String> {
+    progress::clear_spinner();
     write(path, contents.as_ref()).map_err(|error| io_error("write", path, &error))
 }
 

@@ -18,6 +18,8 @@ use raftworks_fuzz::Verdict;
 use raftworks_view::markup::escape;
 use serde::Serialize;
 
+use crate::progress;
+
 /// Prints the last line of a check, such as `PASSED: …`, and returns the matching exit code. A check
 /// that cannot be inconclusive may give its verdict as a `bool`.
 pub(crate) fn verdict(verdict: impl Into<Verdict>, summary: &str) -> Result<u8, String> {
@@ -59,7 +61,7 @@ pub(crate) fn warning(message: &str) {
 
 /// Prints a line to standard error. Write errors are ignored: there is nowhere to report them.
 pub(crate) fn status(line: &str) {
-    let _ = writeln!(io::stderr().lock(), "{}", escape::terminal(line));
+    let _ = progress::suspend(|| writeln!(io::stderr().lock(), "{}", escape::terminal(line)));
 }
 
 /// Formats a count with a regular noun: `1 file`, `2 files`.
@@ -69,6 +71,7 @@ pub(crate) fn counted(count: usize, noun: &str) -> String {
 }
 
 fn write_stdout(text: &str) -> Result<(), String> {
+    progress::clear_spinner();
     let mut out = io::stdout().lock();
     ignore_closed_pipe(out.write_all(text.as_bytes()).and_then(|()| out.flush()))
 }
