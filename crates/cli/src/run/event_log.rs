@@ -1,7 +1,7 @@
 //! Writes the events of a run to a JSON Lines file.
 
 use std::fs::File;
-use std::io::{BufWriter, Write};
+use std::io::{BufWriter, IsTerminal as _, Write};
 use std::path::Path;
 
 use raftworks_scenario::{Run, ScenarioWorld};
@@ -25,6 +25,9 @@ impl<'a> EventLog<'a> {
     /// Creates or truncates the file.
     pub(super) fn create(path: &'a Path, world: &ScenarioWorld) -> Result<EventLog<'a>, String> {
         let file = File::create(path).map_err(|error| io_error("write", path, &error))?;
+        if file.is_terminal() {
+            crate::progress::clear_spinner();
+        }
         Ok(EventLog {
             path,
             file: BufWriter::new(file),

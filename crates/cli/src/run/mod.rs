@@ -182,6 +182,7 @@ fn play(
     };
     while run.next_event_by(deadline(&observers.recovery)).is_some() {
         observers.observe(&run)?;
+        crate::progress::update_time(run.world().now(), until);
     }
     observers.finish(run, until, crdt)
 }
