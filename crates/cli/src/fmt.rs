@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use raftworks_harness::replace_file;
-use raftworks_scenario::Scenario;
+use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 
-use crate::input::{self, STANDARD_INPUT, io_error};
+use crate::input::{self, STANDARD_INPUT, TextFile, io_error};
 use crate::output::{self, ERROR, SUCCESS, counted, print, print_data, verdict};
 
 #[derive(Args)]
@@ -41,7 +41,8 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
     }
 
     let path = Path::new(STANDARD_INPUT);
-    print_data(&formatted(path, &input::text(path)?)?)?;
+    let file = TextFile::read(path, MAX_TEXT_BYTES)?;
+    print_data(&formatted(path, &file.text)?)?;
     Ok(SUCCESS)
 }
 
@@ -86,13 +87,14 @@ fn format_files(files: &[PathBuf], check: bool) -> Result<u8, String> {
 
 /// Returns whether the file needed formatting, and rewrites it unless `check` is set.
 fn format_file(path: &Path, check: bool) -> Result<bool, String> {
-    let text = input::text(path)?;
-    let formatted = formatted(path, &text)?;
-    if formatted == text {
+    let file = TextFile::read(path, MAX_TEXT_BYTES)?;
+    let formatted = formatted(path, &file.text)?;
+    if formatted == file.text {
         return Ok(false);
     }
     if !check {
-        write_in_place(path, &formatted).map_err(|error| io_error("write", path, &error))?;
+        let bytes = file.encode(&formatted);
+        write_in_place(path, &bytes).map_err(|error| io_error("write", path, &error))?;
     }
     Ok(true)
 }
@@ -110,9 +112,9 @@ fn formatted(path: &Path, text: &str) -> Result<String, String> {
 }
 
 /// Replaces a file atomically. The user has named it, so a symbolic link is followed.
-fn write_in_place(path: &Path, text: &str) -> io::Result<()> {
+fn write_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
     if !path.metadata()?.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }
-    replace_file(&path.canonicalize()?, text)
+    replace_file(&path.canonicalize()?, bytes)
 }

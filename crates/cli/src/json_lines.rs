@@ -1,15 +1,17 @@
-//! Reads and writes JSON Lines files. The length of a line is checked before it is decoded.
+//! Reads and writes JSON Lines files. They are streamed, so they must be UTF-8. The length of a
+//! line is checked before it is decoded.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde::de::IgnoredAny;
+use serde_json::{Deserializer, Value};
 
 use crate::diagnostic::Diagnostic;
 use crate::input::{self, STANDARD_INPUT, io_error};
 
-const MAX_LINE_BYTES: usize = 1 << 20;
+pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
 
 pub(crate) struct LineReader {
     name: String,
@@ -36,25 +38,17 @@ impl LineReader {
         })
     }
 
-    /// Decodes the next line. A truncated last line counts as the end of the file.
+    /// Decodes the next line that is not blank. A truncated last line counts as the end of the file.
     pub(crate) fn next_ignoring_truncation(&mut self) -> Result<Option<Value>, String> {
-        let next = self.next();
-        let lacks_newline = self.last_line.last().is_some_and(|byte| *byte != b'\n');
-        if next.is_err() && lacks_newline {
-            return Ok(None);
-        }
-        next
-    }
-
-    /// Decodes the next line that is not blank.
-    fn next(&mut self) -> Result<Option<Value>, String> {
         while self.advance()? {
             if self.last_line.trim_ascii().is_empty() {
                 continue;
             }
-            return serde_json::from_slice(&self.last_line)
-                .map(Some)
-                .map_err(|error| self.syntax_error(&error));
+            return match serde_json::from_slice(&self.last_line) {
+                Ok(value) => Ok(Some(value)),
+                Err(_) if is_truncated(&self.last_line) => Ok(None),
+                Err(error) => Err(self.syntax_error(&error)),
+            };
         }
         Ok(None)
     }
@@ -69,8 +63,14 @@ impl LineReader {
         }
 
         self.line_number += 1;
-        self.last_line = bytes;
-        if self.last_line.len() > MAX_LINE_BYTES {
+        self.last_line = without_mark(&bytes).to_vec();
+        if has_invalid_utf8(&bytes) {
+            return Err(format!(
+                "cannot read {}: line {} is not UTF-8 text; result files must be UTF-8",
+                self.name, self.line_number
+            ));
+        }
+        if bytes.len() > MAX_LINE_BYTES {
             return Err(self.error("the line is longer than 1 MiB"));
         }
         Ok(true)
@@ -92,7 +92,8 @@ impl LineReader {
             .unwrap_or(self.last_line.len());
 
         let title = format!("invalid JSON: {reason}");
-        self.error_at(byte, &title, Some("each line must be one JSON object"))
+        let help = "result files must be UTF-8, with one JSON object on each line";
+        self.error_at(byte, &title, Some(help))
     }
 
     /// Formats an error with a marker at `byte`.
@@ -116,6 +117,22 @@ impl LineReader {
     }
 }
 
+/// Removes a UTF-8 byte order mark. Where files were concatenated, any line may start with one.
+fn without_mark(line: &[u8]) -> &[u8] {
+    line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line)
+}
+
+/// Returns whether `line` is not UTF-8, apart from a last character that is cut off.
+fn has_invalid_utf8(line: &[u8]) -> bool {
+    str::from_utf8(line).is_err_and(|error| error.error_len().is_some())
+}
+
+/// Returns whether `line` has neither a newline nor a complete value, as after a crash.
+fn is_truncated(line: &[u8]) -> bool {
+    let mut values = Deserializer::from_slice(line).into_iter::<IgnoredAny>();
+    !line.ends_with(b"\n") && !matches!(values.next(), Some(Ok(_)))
+}
+
 fn open_for_appending(path: &Path) -> io::Result<File> {
     let mut file = OpenOptions::new().create(true).append(true).open(path)?;
     repair_end(path, &mut file)?;
@@ -125,19 +142,22 @@ fn open_for_appending(path: &Path) -> io::Result<File> {
 /// Prepares a file for appending: removes a last line that was truncated by a crash, or adds a
 /// missing newline. Fails if the last line does not look like JSON.
 fn repair_end(path: &Path, file: &mut File) -> io::Result<()> {
-    let text = std::fs::read(path)?;
-    let last_line_start = text
-        .iter()
-        .rposition(|byte| *byte == b'\n')
-        .map_or(0, |at| at + 1);
-    match &text[last_line_start..] {
+    let mut lines = BufReader::new(File::open(path)?);
+    let mut last_line = Vec::new();
+    let mut last_line_start = 0;
+    while lines.read_until(b'\n', &mut last_line)? > 0 && last_line.ends_with(b"\n") {
+        last_line_start += last_line.len() as u64;
+        last_line.clear();
+    }
+
+    match without_mark(&last_line) {
         [] => Ok(()),
         last if serde_json::from_slice::<Value>(last).is_ok() => file.write_all(b"\n"),
         // Windows cannot truncate a file through a handle that was opened for appending.
         [b'{', ..] => OpenOptions::new()
             .write(true)
             .open(path)?
-            .set_len(last_line_start as u64),
+            .set_len(last_line_start),
         _ => Err(io::Error::other(
             "the last line of the file is not a JSON object",
         )),

@@ -6,7 +6,6 @@ use clap::Args;
 use raftworks_fuzz::Verdict;
 
 use crate::diagnostic::with_help;
-use crate::fuzz::result_file;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::fuzz::totals::FuzzTotals;
 use crate::output::{self, print, print_json, success_if};
@@ -30,9 +29,7 @@ pub(crate) struct MergeArguments {
 pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     let mut totals = FuzzTotals::default();
     for path in &arguments.files {
-        for record in result_file::read(path)? {
-            totals.add(&record, &path.display().to_string())?;
-        }
+        totals.add_file(path)?;
     }
 
     let Some(span) = totals.span() else {

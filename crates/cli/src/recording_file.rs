@@ -7,7 +7,7 @@ use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
 
 use crate::diagnostic::{Diagnostic, with_help};
-use crate::input::{self, io_error};
+use crate::input::{self, TextFile, io_error};
 
 /// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {
@@ -19,14 +19,18 @@ pub(crate) fn is_recording(path: &Path) -> bool {
     }
 
     // Reading from a pipe would consume its contents.
-    path.is_file()
-        && input::lossy_prefix(path, Recording::PREFIX_BYTES)
-            .is_ok_and(|text| Recording::is_recording(&text))
+    if !path.is_file() {
+        return false;
+    }
+
+    // UTF-16 takes twice as many bytes.
+    TextFile::read_start(path, 2 * Recording::PREFIX_BYTES)
+        .is_ok_and(|start| Recording::is_recording(&start.text))
 }
 
 /// Reads, plays and verifies a recording.
 pub(crate) fn play(path: &Path) -> Result<RecordedRun, String> {
-    let text = input::lossy_prefix(path, Recording::MAX_BYTES + 1)?;
+    let text = TextFile::read(path, Recording::MAX_BYTES)?.text;
     Recording::parse(&text)
         .and_then(|recording| RecordedRun::play(&recording))
         .map_err(|error| format_error(&input::name(path), &text, &error))

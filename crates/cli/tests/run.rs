@@ -180,7 +180,7 @@ fn invalid_input_exits_with_2_and_reports_the_position() {
     assert!(message.contains("typo.raft:2:7\n"), "{message}");
     assert!(output.stdout.is_empty());
 
-    let binary = file("binary.raft", &[0xFF, 0xFE, 0x00]);
+    let binary = file("binary.raft", b"\x89PNG");
     let large = file("large.raft", &vec![b'#'; 2_000_000]);
     for (path, expected) in [
         (binary.as_str(), "not UTF-8"),

@@ -353,7 +353,7 @@ fn a_file_in_another_encoding_gets_a_report() {
     file("raft.js", &latin_1);
     assert_eq!(report("1 --seeds 0..0 raft.js")["status"], "passed");
 
-    file("raft.js", b"\xff\xfel\0e\0t\0 \0a\0");
+    file("raft.js", b"\x89PNG");
     assert_eq!(report("1 raft.js")["status"], "not_loaded");
 }
 

@@ -15,7 +15,7 @@ mod chunks;
 mod core_run;
 mod failure;
 mod program;
-pub(crate) mod result_file;
+mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
 mod setup;
@@ -142,9 +142,7 @@ fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, 
         && let Some(path) = &arguments.json_lines
         && path.exists()
     {
-        for record in result_file::read(path)? {
-            totals.add(&record, &path.display().to_string())?;
-        }
+        totals.add_file(path)?;
         totals.check_source(source)?;
     }
     Ok(totals)
@@ -203,7 +201,7 @@ impl Fuzzer<'_> {
             None => chunks::Next::Continue,
         };
         search.run(seeds.without(&totals.ranges()), on_seed, |record| {
-            let failures = totals.failures.len() + record.failures.len();
+            let failures = totals.failures().len() + record.failures.len();
             search.bar.set_message(failure_count(failures));
             if let Some(writer) = &mut writer {
                 writer.write(&record.to_json())?;
@@ -323,7 +321,7 @@ impl Fuzzer<'_> {
     /// failure is shrunk even without `--shrink`.
     fn shrink_failures(&mut self) -> Result<Vec<Report>, String> {
         let directory = self.arguments.shrink.as_ref();
-        let failures = &self.totals.failures;
+        let failures = self.totals.failures();
         let Some(program) = &mut self.program else {
             if let Some(directory) = directory {
                 with_spinner("shrinking", || {
@@ -333,7 +331,7 @@ impl Fuzzer<'_> {
             return Ok(Vec::new());
         };
 
-        if self.arguments.program.is_lab && !failures.is_empty() {
+        if self.arguments.program.is_lab && failures.len() > 0 {
             status("Repeating and shrinking the failure. Press Ctrl-C to get the report sooner.");
         }
         let limit = if directory.is_some() { usize::MAX } else { 1 };

@@ -142,7 +142,7 @@ impl ProgramSearch {
             }
 
             // A resumed seed may no longer fail. The next seed with its key is then tried.
-            for failure in &totals.failures {
+            for failure in totals.failures() {
                 if failure.key != group.key {
                     continue;
                 }

@@ -6,15 +6,15 @@ use std::path::Path;
 
 use raftworks_harness::Tally;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::{Deserializer, Value, json};
 
 use super::failure::FuzzFailure;
 use super::run_seed::SeedResult;
 use super::seeds::SeedRange;
 use super::setup::FuzzSetup;
 use crate::diagnostic::with_help;
-use crate::input;
-use crate::json_lines::LineReader;
+use crate::input::TextFile;
+use crate::json_lines::{LineReader, MAX_LINE_BYTES};
 
 const VERSION: u64 = 5;
 /// The text with which every line starts.
@@ -127,19 +127,22 @@ mod hex {
     }
 }
 
-/// Reads a result file. A truncated last line, left by a killed process, is ignored.
-pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
+/// Passes each record of a result file to `on_record`. A truncated last line, left by a killed
+/// process, is ignored.
+pub(super) fn read(
+    path: &Path,
+    mut on_record: impl FnMut(&FuzzRecord) -> Result<(), String>,
+) -> Result<(), String> {
     let mut lines = LineReader::open(path)?;
-    let mut records = Vec::new();
     while let Some(value) = lines.next_ignoring_truncation()? {
         let Some(record) = FuzzRecord::from_json(&value) else {
             return Err(lines.error(&format!(
                 "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
             )));
         };
-        records.push(record);
+        on_record(&record)?;
     }
-    Ok(records)
+    Ok(())
 }
 
 /// Fails if writing results to `path` would destroy something else. `--json` takes no value, so
@@ -161,14 +164,16 @@ pub(super) fn refuse_other_file(path: &Path) -> Result<(), String> {
     ))
 }
 
-/// Returns whether a file starts with a record of any version, or with a truncated one.
+/// Returns whether a file starts with a record of any version, or with a truncated one. A byte
+/// order mark alone also counts, because nothing can be lost.
 fn holds_results(path: &Path) -> Result<bool, String> {
-    if input::lossy_prefix(path, LINE_START.len())? == LINE_START {
+    let start = TextFile::read_start(path, MAX_LINE_BYTES)?.text;
+    if start.is_empty() || start.starts_with(LINE_START) {
         return Ok(true);
     }
     // Another tool may have rewritten the lines.
-    let first = LineReader::open(path)?.next_ignoring_truncation();
-    Ok(matches!(first, Ok(Some(record)) if record["fuzz"].is_u64()))
+    let first = Deserializer::from_str(&start).into_iter::<Value>().next();
+    Ok(matches!(first, Some(Ok(record)) if record["fuzz"].is_u64()))
 }
 
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {

@@ -13,9 +13,9 @@ use crate::input::io_error;
 use crate::output::{status, warning};
 
 /// Shrinks the first failure with each key and writes the scenarios to `dir`.
-pub(super) fn shrink_and_save(
+pub(super) fn shrink_and_save<'a>(
     source: &FuzzSource,
-    failures: &[FuzzFailure],
+    failures: impl Iterator<Item = &'a FuzzFailure>,
     dir: &Path,
     stop: &AtomicBool,
 ) -> Result<(), String> {

@@ -1,7 +1,8 @@
 //! Reads scenario files, and parses arguments that several commands share.
 
-use std::fs::File;
-use std::io::{self, Read};
+mod text_file;
+
+use std::io;
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -9,12 +10,11 @@ use raftworks_harness::shell_quote;
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
 use raftworks_sim::{PROTECTIONS, Protection};
+pub(crate) use text_file::{STANDARD_INPUT, TextFile, name};
 
 use crate::built_in;
-use crate::diagnostic::{self, BYTE_ORDER_MARK, with_help};
+use crate::diagnostic::{self, with_help};
 
-/// The file name that selects standard input.
-pub(crate) const STANDARD_INPUT: &str = "-";
 /// The name of Python in the commands that we suggest. Windows often has no `python3`.
 pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
@@ -76,7 +76,7 @@ fn file_or_built_in(path: &Path) -> Result<String, String> {
 
 /// Reads a scenario file, which must contain more than comments.
 pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
-    let text = text(path)?;
+    let text = TextFile::read(path, MAX_TEXT_BYTES)?.text;
     if Recording::is_recording(&text) {
         return Err(with_help(
             &format!("{} is a recording, not a scenario", name(path)),
@@ -85,8 +85,7 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
     }
 
     let has_only_comments = text
-        .trim_start_matches(BYTE_ORDER_MARK)
-        .lines()
+        .split(['\r', '\n'])
         .map(str::trim)
         .all(|line| line.is_empty() || line.starts_with('#'));
     if has_only_comments {
@@ -96,54 +95,6 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
         ));
     }
     Ok(text)
-}
-
-/// Reads a UTF-8 file, or standard input for `-`, up to the size limit for scenarios.
-pub(crate) fn text(path: &Path) -> Result<String, String> {
-    if path == Path::new(STANDARD_INPUT) {
-        return read_limited(io::stdin().lock(), &name(path), MAX_TEXT_BYTES);
-    }
-    let file = File::open(path).map_err(|error| io_error("read", path, &error))?;
-    read_limited(file, &name(path), MAX_TEXT_BYTES)
-}
-
-/// Reads the first `max_bytes` of a file, or of standard input for `-`. Replaces invalid UTF-8.
-pub(crate) fn lossy_prefix(path: &Path, max_bytes: usize) -> Result<String, String> {
-    let limit = max_bytes as u64;
-    let mut bytes = Vec::new();
-    let read = if path == Path::new(STANDARD_INPUT) {
-        io::stdin().lock().take(limit).read_to_end(&mut bytes)
-    } else {
-        File::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes))
-    };
-    read.map_err(|error| format!("cannot read {}: {error}", name(path)))?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
-}
-
-/// Returns the name of an input file as it appears in messages.
-pub(crate) fn name(path: &Path) -> String {
-    if path == Path::new(STANDARD_INPUT) {
-        "<stdin>".to_owned()
-    } else {
-        path.display().to_string()
-    }
-}
-
-fn read_limited(source: impl Read, name: &str, max_bytes: usize) -> Result<String, String> {
-    // The source may be endless, like /dev/zero.
-    let mut bytes = Vec::new();
-    source
-        .take(max_bytes as u64 + 1)
-        .read_to_end(&mut bytes)
-        .map_err(|error| format!("cannot read {name}: {error}"))?;
-    if bytes.len() > max_bytes {
-        return Err(format!(
-            "cannot read {name}: the file exceeds the limit of {max_bytes} bytes"
-        ));
-    }
-
-    String::from_utf8(bytes)
-        .map_err(|error| format!("cannot read {name}: the file is not UTF-8 text ({error})"))
 }
 
 /// Parses a message protection by its name in the scenario language.

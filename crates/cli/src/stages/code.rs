@@ -15,7 +15,8 @@ use raftworks_stages::{Program, ProgramError, Stage};
 
 use super::Outcome;
 use crate::diagnostic::with_help;
-use crate::input;
+use crate::input::{self, TextFile};
+use crate::output::warning;
 
 /// The learner's code, which any thread can launch.
 #[derive(Clone)]
@@ -94,13 +95,16 @@ impl Code {
 pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> {
     reject_other_language(path, stage)?;
 
-    // Graders need a report for every file, whatever its size or encoding. Reading past the limit
-    // lets `Script::load` report a file as too large.
-    let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
-    let source = source
-        .strip_prefix(crate::diagnostic::BYTE_ORDER_MARK)
-        .unwrap_or(&source);
-    Ok(Subject::script(input::name(path), source.to_owned()))
+    // Graders need a report for every file, whatever its size or encoding. In UTF-16 too, this
+    // many bytes exceed the limit, so `Script::load` reports a file that is cut off as too large.
+    let file = TextFile::read_start(path, 3 * MAX_SOURCE_BYTES)?;
+    let name = input::name(path);
+    if file.text.len() <= MAX_SOURCE_BYTES
+        && let Some(problem) = file.encoding_problem()
+    {
+        warning(&format!("{name}: {problem}"));
+    }
+    Ok(Subject::script(name, file.text))
 }
 
 /// Catches the attempt to test a Python or Go file as JavaScript.

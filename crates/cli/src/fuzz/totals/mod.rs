@@ -3,13 +3,14 @@
 mod text;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use raftworks_fuzz::Verdict;
 use raftworks_harness::{SeedQuota, Tally};
 use serde_json::{Value, json};
 
 use super::failure::FuzzFailure;
-use super::result_file::FuzzRecord;
+use super::result_file::{self, FuzzRecord};
 use super::run_seed::FuzzSource;
 use super::seeds::SeedRange;
 use super::setup::FuzzSetup;
@@ -20,26 +21,25 @@ use crate::diagnostic::with_help;
 pub(crate) struct FuzzTotals {
     /// The setup that the records share, or `None` before the first record.
     setup: Option<FuzzSetup>,
-    /// Sorted by seeds.
-    records: Vec<RecordId>,
+    /// The digest of each record, by which a duplicate is recognized.
+    records: BTreeMap<SeedRange, u64>,
     pub(crate) events: u64,
     digest: u64,
     coverage: BTreeMap<String, u64>,
     pub(crate) tally: Tally,
-    /// Sorted by seed.
-    pub(crate) failures: Vec<FuzzFailure>,
+    /// The failures by their seed, and then by the order in which they were added.
+    failures: BTreeMap<(u64, usize), FuzzFailure>,
     /// The number of duplicate records that were ignored.
     pub(crate) duplicates: u64,
 }
 
-/// The parts of a record by which a duplicate is recognized.
-#[derive(PartialEq, Eq)]
-struct RecordId {
-    seeds: SeedRange,
-    digest: u64,
-}
-
 impl FuzzTotals {
+    /// Adds the records of a result file.
+    pub(crate) fn add_file(&mut self, path: &Path) -> Result<(), String> {
+        let name = path.display().to_string();
+        result_file::read(path, |record| self.add(record, &name))
+    }
+
     /// Adds a record from the file `name`. An exact duplicate is ignored; any other overlap is
     /// an error.
     pub(crate) fn add(&mut self, record: &FuzzRecord, name: &str) -> Result<(), String> {
@@ -55,20 +55,15 @@ impl FuzzTotals {
             return Err(with_help(&problem, &help));
         }
 
-        let id = RecordId {
-            seeds: record.seeds,
-            digest: record.digest,
-        };
-        let index = self.records.partition_point(|other| other.seeds < id.seeds);
-        if self.records.get(index) == Some(&id) {
+        if self.records.get(&record.seeds) == Some(&record.digest) {
             self.duplicates += 1;
             return Ok(());
         }
 
         // The records are sorted and disjoint, so checking the two neighbors is enough.
-        let before = self.records[..index].last();
-        let after = self.records.get(index);
-        for RecordId { seeds: other, .. } in before.into_iter().chain(after) {
+        let before = self.records.range(..record.seeds).next_back();
+        let after = self.records.range(record.seeds..).next();
+        for (other, _) in before.into_iter().chain(after) {
             if other.from < record.seeds.to && record.seeds.from < other.to {
                 return Err(format!(
                     "{name}: seeds {} overlap with {other}",
@@ -77,13 +72,15 @@ impl FuzzTotals {
             }
         }
 
-        self.records.insert(index, id);
+        self.records.insert(record.seeds, record.digest);
         self.events += record.events;
         self.digest = self.digest.wrapping_add(record.digest);
         merge_counts(&mut self.coverage, &record.coverage);
         self.tally.merge(&record.tally);
-        self.failures.extend(record.failures.iter().cloned());
-        self.failures.sort_by_key(|failure| failure.seed);
+        for failure in &record.failures {
+            let key = (failure.seed, self.failures.len());
+            self.failures.insert(key, failure.clone());
+        }
         Ok(())
     }
 
@@ -108,15 +105,20 @@ impl FuzzTotals {
         self.tally.seeds
     }
 
+    /// Returns the failures, sorted by seed.
+    pub(crate) fn failures(&self) -> impl ExactSizeIterator<Item = &FuzzFailure> {
+        self.failures.values()
+    }
+
     /// Returns the sorted ranges that have results.
     pub(crate) fn ranges(&self) -> Vec<SeedRange> {
-        self.records.iter().map(|record| record.seeds).collect()
+        self.records.keys().copied().collect()
     }
 
     /// Returns the smallest range that contains every record.
     pub(crate) fn span(&self) -> Option<SeedRange> {
-        let from = self.records.first()?.seeds.from;
-        let to = self.records.iter().map(|record| record.seeds.to).max()?;
+        let from = self.records.keys().next()?.from;
+        let to = self.records.keys().map(|seeds| seeds.to).max()?;
         Some(SeedRange { from, to })
     }
 
@@ -177,7 +179,7 @@ impl FuzzTotals {
         value["duplicates"] = json!(self.duplicates);
         value["events"] = json!(self.events);
         value["digest"] = json!(format!("{:016x}", self.digest));
-        value["failures"] = json!(self.failures);
+        value["failures"] = json!(Vec::from_iter(self.failures()));
 
         // The tally stores each missed check with the number of seeds from which it is worth
         // reporting. That total is now final, so keep just the names that reach it.

@@ -70,8 +70,7 @@ impl FuzzTotals {
         // Seeds that only broke a rule must not bury those that violated a guarantee.
         let lists_rules = !self.tally.has_harm_among_rules();
         let candidates = self
-            .failures
-            .iter()
+            .failures()
             .filter(|failure| lists_rules || !is_rule(&failure.property));
 
         let mut keys = BTreeSet::new();
