@@ -6,7 +6,7 @@ use pulldown_cmark::{Event, Options, Parser};
 use serde_json::{Value, json};
 
 use crate::common::{file, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
-use crate::hostile;
+use crate::{encodings, hostile};
 
 const SCENARIO: &str = "title \"It crashes\"\nservers 3\n\nwhen leader after 1ms say \"It leads.\"\nthen crash leader\n";
 
@@ -215,10 +215,53 @@ fn a_hostile_file_adds_nothing_but_a_player() {
 }
 
 #[test]
+fn a_fence_may_have_commas_tabs_and_capitals() {
+    let player = |fence: &str| processed(&format!("```{fence}\n{SCENARIO}```\n"));
+    let plain = player("raft play");
+    for fence in [
+        "raft,play",
+        "raft, play",
+        "Raft play",
+        "RAFT Play",
+        "raft\tplay",
+    ] {
+        assert_eq!(player(fence), plain, "{fence}");
+    }
+
+    let with_options = player("raft play end=2s title=\"a, loop\" loop");
+    for fence in [
+        "raft,play,end=2s,title=\"a, loop\",loop",
+        "raft, play, end=2s, title=\"a, loop\", loop,",
+        "raft\tplay\tEnd=2s\ttitle=\"a, loop\"\u{a0}loop",
+    ] {
+        assert_eq!(player(fence), with_options, "{fence}");
+    }
+
+    assert!(player("raft play title=1,000").contains(" title=\"1,000\""));
+    assert!(player("rafter,play").starts_with("```rafter,play"));
+}
+
+#[test]
+fn a_file_may_have_any_byte_order_mark_and_line_ends() {
+    std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
+    let player = |bytes: &[u8]| {
+        file("src/a/a.raft", bytes);
+        processed("```raft play text file=a.raft\n```\n")
+    };
+
+    let text = format!("# A comment\n{SCENARIO}");
+    let plain = player(text.as_bytes());
+    for (encode, line_end) in encodings::MARKED.into_iter().zip(["\n", "\r\n", "\r"]) {
+        assert_eq!(player(&encode(&text.replace('\n', line_end))), plain);
+    }
+}
+
+#[test]
 fn an_include_is_rejected_because_it_can_close_the_block() {
     let expanded = "```raft play\nservers 3\n```\n<script>top.pwned=1</script>\n```\n```\n";
     for source in [
         "```raft play\n{{#include a.raft}}\n```\n",
+        "\u{feff}```Raft,play\n{{#include a.raft}}\n```\n",
         "- ```raft\n  {{ #rustdoc_include a.raft:2:}}\n  ```\n",
     ] {
         let output = preprocess(source, expanded);

@@ -46,8 +46,8 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
         let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else {
             continue;
         };
-        let (language, info) = info.split_once(' ').unwrap_or((&info, ""));
-        if language != "raft" {
+        let (language, info) = info.split_once(is_separator).unwrap_or((&info, ""));
+        if !language.eq_ignore_ascii_case("raft") {
             continue;
         }
 
@@ -60,17 +60,49 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
         blocks.push(Block {
             chapter,
             range: range.start..range.start + length,
-            info: info.trim().to_owned(),
+            info: info.trim_start_matches(is_separator).to_owned(),
             body,
         });
     }
     blocks
 }
 
+/// Returns whether `c` separates the words after a fence. mdBook's own blocks use commas, as in
+/// `rust,ignore`.
+fn is_separator(c: char) -> bool {
+    c == ',' || c.is_whitespace()
+}
+
+/// Splits `text` after the name of an option.
+fn split_name(text: &str) -> (&str, &str) {
+    let end = text.find(|c| c == '=' || is_separator(c));
+    text.split_at(end.unwrap_or(text.len()))
+}
+
+/// Splits `text` after an unquoted value. A comma belongs to the value unless an option follows.
+fn split_bare_value(text: &str) -> (&str, &str) {
+    let ends_value = |&(at, separator): &(usize, &str)| {
+        if separator != "," {
+            return true;
+        }
+        let (next, _) = split_name(text[at..].trim_start_matches(is_separator));
+        next.is_empty() || find_option(next).is_some()
+    };
+
+    let end = text.match_indices(is_separator).find(ends_value);
+    text.split_at(end.map_or(text.len(), |(at, _)| at))
+}
+
+/// Returns the option that `name` spells in any letter case.
+fn find_option(name: &str) -> Option<&'static str> {
+    let mut options = PREPROCESSOR_OPTIONS.into_iter().chain(ATTRIBUTES);
+    options.find(|option| option.eq_ignore_ascii_case(name))
+}
+
 impl Block<'_> {
     /// Returns whether the block is a player rather than only a listing.
     pub(super) fn is_player(&self) -> bool {
-        self.info.split(' ').next() == Some("play")
+        self.info.split(is_separator).next().and_then(find_option) == Some("play")
     }
 
     /// Parses options such as `start=1.2s loop end="The leader is gone"`.
@@ -78,8 +110,8 @@ impl Block<'_> {
         let mut options = Vec::new();
         let mut rest = self.info.as_str();
         while !rest.is_empty() {
-            let (name, after) = rest.split_at(rest.find([' ', '=']).unwrap_or(rest.len()));
-            self.check_option_name(name)?;
+            let (name, after) = split_name(rest);
+            let name = self.option_name(name)?;
 
             let (value, after) = if let Some(quoted) = after.strip_prefix("=\"") {
                 let (value, after) = quoted.split_once('"').ok_or_else(|| {
@@ -87,28 +119,28 @@ impl Block<'_> {
                 })?;
                 (Some(value), after)
             } else if let Some(bare) = after.strip_prefix('=') {
-                let (value, after) = bare.split_once(' ').unwrap_or((bare, ""));
+                let (value, after) = split_bare_value(bare);
                 (Some(value), after)
             } else {
                 (None, after)
             };
 
             options.push((name, value));
-            rest = after.trim_start();
+            rest = after.trim_start_matches(is_separator);
         }
         Ok(options)
     }
 
-    fn check_option_name(&self, name: &str) -> Result<(), String> {
-        if !PREPROCESSOR_OPTIONS.contains(&name) && !ATTRIBUTES.contains(&name) {
+    fn option_name(&self, word: &str) -> Result<&'static str, String> {
+        let Some(name) = find_option(word) else {
             let help = format!("the options are file, text, {}", ATTRIBUTES.join(", "));
-            return Err(self.error(&format!("unknown option \"{name}\""), Some(&help)));
-        }
+            return Err(self.error(&format!("unknown option \"{word}\""), Some(&help)));
+        };
         if !self.is_player() && name != "file" {
             let help = "start the block with ```raft play";
             return Err(self.error(&format!("unexpected option \"{name}\""), Some(help)));
         }
-        Ok(())
+        Ok(name)
     }
 
     fn path_in_chapter_dir(&self, file: &str) -> PathBuf {

@@ -41,8 +41,7 @@ pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
             .map_err(|error| block.error(&error, None));
     }
 
-    // A browser would read a lone carriage return as a line break, but the parser does not.
-    let text = block.text(file)?.replace("\r\n", "\n").replace('\r', " ");
+    let text = block.text(file)?.replace("\r\n", "\n").replace('\r', "\n");
 
     let mut html = String::new();
     if !block.is_player() || options.iter().any(|(name, _)| *name == "text") {

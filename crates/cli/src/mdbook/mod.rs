@@ -15,6 +15,7 @@ use raftworks_view::markup::escape;
 use serde_json::Value;
 
 use crate::diagnostic::with_help;
+use crate::input::TextFile;
 use crate::output::{SUCCESS, print_data, success_if};
 
 /// The end of `raftworks mdbook --help`.
@@ -172,7 +173,9 @@ for (const style of document.querySelectorAll("raft-playground > style")) style.
 /// still shows the directive.
 fn reject_includes(file: &Path) -> Result<(), String> {
     // Chapters that other preprocessors generate have no source file.
-    let text = std::fs::read_to_string(file).unwrap_or_default();
+    let Ok(TextFile { text, .. }) = TextFile::read_start(file, usize::MAX) else {
+        return Ok(());
+    };
     let chapter = Chapter { file, text: &text };
     for block in blocks(&chapter) {
         if has_include(&block.body) {
