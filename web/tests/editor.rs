@@ -3,6 +3,7 @@
 use serde_json::json;
 use wasm_bindgen_test::wasm_bindgen_test;
 
+use crate::files::drop_part;
 use crate::support::Page;
 
 const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";
@@ -30,22 +31,7 @@ async fn reopen(page: &Page) {
 
 /// Drops a file on the page, and waits until the page has read it.
 async fn drop_file(page: &Page, name: &str, contents: &str) {
-    let script = format!(
-        r"state() && new Promise((resolve) => {{
-            const {{ arrayBuffer }} = Blob.prototype;
-            Blob.prototype.arrayBuffer = function () {{
-                Blob.prototype.arrayBuffer = arrayBuffer;
-                return arrayBuffer.call(this).finally(resolve);
-            }};
-            const dataTransfer = new DataTransfer();
-            dataTransfer.items.add(new File([{}], {}));
-            const options = {{ dataTransfer, bubbles: true, cancelable: true }};
-            ({FIELD} ?? document.body).dispatchEvent(new DragEvent('drop', options));
-        }})",
-        json!(contents),
-        json!(name)
-    );
-    page.api(&script).await;
+    drop_part(page, name, &json!(contents).to_string()).await;
 }
 
 /// Presses **Save file**, and returns the file's name.
@@ -147,12 +133,15 @@ async fn a_file_that_is_no_scenario_leaves_the_text_alone() {
             "a.raft is a recording",
         ),
         ("\n", "a.raft is empty"),
-        ("PNG\0", "cannot be read as text"),
     ] {
         drop_file(&page, "a.raft", contents).await;
         assert!(page.text("[data-part=scenario-error]").contains(message));
         assert_eq!(text(&page), before);
     }
+
+    drop_part(&page, "a.png", "new Uint8Array([0x89, 0x50, 0x4e, 0x47])").await;
+    assert!(page.shows("Line 1 of a.png is not UTF-8 text."));
+    assert_eq!(text(&page), before);
 }
 
 #[wasm_bindgen_test]

@@ -13,11 +13,11 @@ use yew::prelude::*;
 use super::controller::{self, change};
 use super::file::SavedFile;
 use super::state::Pane;
-use crate::platform::{self, Listener};
+use crate::platform::{self, Listener, ReadError};
 use crate::player::Player;
 
 /// The size of the largest file that can be opened. The engine's limit is lower.
-const MAX_FILE_BYTES: f64 = 1e6;
+const MAX_FILE_BYTES: usize = 1_000_000;
 
 thread_local! {
     /// The input of the last file dialog, which must outlive that dialog.
@@ -104,24 +104,18 @@ fn notify(player: &Player, text: String) {
     player.notify(text);
 }
 
-async fn read(file: &File) -> Result<String, &'static str> {
-    if file.size() > MAX_FILE_BYTES {
-        return Err(t!("file-refused.too-large"));
+async fn read(file: &File) -> Result<String, String> {
+    match platform::read_text(file, MAX_FILE_BYTES).await {
+        Ok(text) => code_in(&file.name(), &text).map_err(str::to_owned),
+        Err(ReadError::TooLarge) => Err(t!("file-refused.too-large").to_owned()),
+        Err(ReadError::Unreadable) => Err(t!("file-refused.unreadable").to_owned()),
+        Err(ReadError::Undecodable { line }) => Err(t!("file-refused.not-text", line)),
     }
-    let bytes = platform::read_file(file).await;
-    decode(&file.name(), &bytes.ok_or(t!("file-refused.unreadable"))?)
 }
 
 /// Returns the code in a file, with the line breaks of the editor, or the reason why it has none.
-fn decode(name: &str, bytes: &[u8]) -> Result<String, &'static str> {
-    // Images, archives and UTF-16 have zeros. A comment in an older encoding does no harm.
-    if bytes.contains(&0) {
-        return Err(t!("file-refused.not-text"));
-    }
-    let text = String::from_utf8_lossy(bytes)
-        .trim_start_matches('\u{feff}')
-        .replace("\r\n", "\n")
-        .replace('\r', "\n");
+fn code_in(name: &str, text: &str) -> Result<String, &'static str> {
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
 
     if has_extension(name, &["raftrec"]) || is_recording(&text) {
         return Err(t!("file-refused.recording"));
@@ -149,31 +143,27 @@ mod tests {
 
     #[test]
     fn code_is_opened_with_the_line_breaks_of_the_editor() {
-        let opened = decode("raft.txt", "\u{feff}let a;\r\nlet b;\r".as_bytes());
+        let opened = code_in("raft.txt", "let a;\r\nlet b;\r");
         assert_eq!(opened.as_deref(), Ok("let a;\nlet b;\n"));
         for source in Stage::ALL.map(Stage::starting_file) {
-            assert_eq!(
-                decode("my.raft.js", source.as_bytes()).as_deref(),
-                Ok(source)
-            );
+            assert_eq!(code_in("my.raft.js", source).as_deref(), Ok(source));
         }
     }
 
     #[test]
     fn other_files_are_refused_whatever_their_name() {
-        let recording = include_bytes!("../../../docs/recordings/noraft-0.4.0.raftrec");
-        for (name, bytes, reason) in [
-            ("a.js", &recording[..], "it is a recording, not JavaScript"),
+        let recording = include_str!("../../../docs/recordings/noraft-0.4.0.raftrec");
+        for (name, text, reason) in [
+            ("a.js", recording, "it is a recording, not JavaScript"),
             (
                 "a.raftrec",
                 &recording[..99],
                 "it is a recording, not JavaScript",
             ),
-            ("a.js", b"servers 3\n", "it is a scenario, not JavaScript"),
-            ("a.raft", b"servrs 3\n", "it is a scenario, not JavaScript"),
-            ("a.js", b"\xff\xfel\0e\0t\0", "it is not UTF-8 text"),
+            ("a.js", "servers 3\n", "it is a scenario, not JavaScript"),
+            ("a.raft", "servrs 3\n", "it is a scenario, not JavaScript"),
         ] {
-            assert_eq!(decode(name, bytes), Err(reason), "{name}");
+            assert_eq!(code_in(name, text), Err(reason), "{name}");
         }
     }
 }

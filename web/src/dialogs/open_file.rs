@@ -1,11 +1,12 @@
 //! Opens recordings, and files that are dropped on the page.
 
+use raftworks_scenario::MAX_TEXT_BYTES;
 use raftworks_scenario::recording::Recording;
 use raftworks_view::app::state::Dialog;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::platform;
+use crate::platform::{self, ReadError};
 use crate::player::Player;
 use crate::recording::open::Source;
 
@@ -70,7 +71,7 @@ pub(super) fn use_dropped_file_opener(
 /// Opens a file according to its contents, because bug trackers make people rename their
 /// attachments. If it is invalid, reports why and leaves the run unchanged.
 async fn open_dropped_file(player: Player, file: web_sys::File, open_recording: Callback<Source>) {
-    let text = match read_start(&file).await {
+    let text = match read(&file).await {
         Ok(text) => text,
         Err(message) => return player.notify(message),
     };
@@ -84,22 +85,28 @@ async fn open_dropped_file(player: Player, file: web_sys::File, open_recording: 
     }
 }
 
-/// Reads `file` up to one byte beyond the size limit of a scenario, which is enough for the parser
-/// to reject it. Returns an error message unless it holds text.
-pub(super) async fn read_start(file: &web_sys::File) -> Result<String, String> {
-    let limit = raftworks_scenario::MAX_TEXT_BYTES as f64 + 1.0;
-    let bytes = match file.slice_with_f64_and_f64(0.0, limit) {
-        Ok(start) => platform::read_file(&start).await,
-        Err(_) => None,
-    };
-    let Some(bytes) = bytes.filter(|bytes| !bytes.contains(&0)) else {
-        return Err(t!("editor-file-unreadable").to_owned());
+/// Reads a scenario or a recording. Returns an error message unless `file` has text of a size that
+/// fits its kind.
+pub(super) async fn read(file: &web_sys::File) -> Result<String, String> {
+    let name = file.name();
+    let text = match platform::read_text(file, Recording::MAX_BYTES).await {
+        Ok(text) => text,
+        Err(ReadError::TooLarge) => return Err(too_large(&name)),
+        Err(ReadError::Unreadable) => return Err(t!("editor-file-unreadable").to_owned()),
+        Err(ReadError::Undecodable { line }) => return Err(t!("editor-file-encoding", line, name)),
     };
 
-    let text = String::from_utf8_lossy(&bytes);
-    let text = text.trim_start_matches('\u{feff}');
-    if text.trim().is_empty() {
-        return Err(t!("editor-file-empty", name = file.name()));
+    if file.size() > MAX_TEXT_BYTES as f64 && !Recording::is_recording(&text) {
+        return Err(too_large(&name));
     }
-    Ok(text.to_owned())
+    if text.trim().is_empty() {
+        return Err(t!("editor-file-empty", name));
+    }
+    Ok(text)
+}
+
+fn too_large(name: &str) -> String {
+    let scenario = MAX_TEXT_BYTES >> 20;
+    let recording = Recording::MAX_BYTES >> 20;
+    t!("editor-file-too-large", name, scenario, recording)
 }

@@ -1,9 +1,9 @@
 //! Saves a download, and reads files that the user opens.
 
-use js_sys::{Array, Uint8Array};
+use js_sys::{Array, Promise, Uint8Array};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, HtmlElement, Url};
+use web_sys::{Blob, BlobPropertyBag, FileReader, HtmlElement, Url};
 
 use super::{Timeout, document};
 
@@ -43,8 +43,42 @@ pub fn save_blob(name: &str, blob: &Blob) {
     Timeout::new(URL_LIFETIME_MS, revoke).forget();
 }
 
-/// Reads a file. Returns `None` if the read fails.
-pub async fn read_file(file: &web_sys::Blob) -> Option<Vec<u8>> {
-    let buffer = JsFuture::from(file.array_buffer()).await.ok()?;
-    Some(Uint8Array::new(&buffer).to_vec())
+/// The reason why a file has no text.
+pub enum ReadError {
+    /// The file exceeds the size limit.
+    TooLarge,
+    /// The browser could not read the file, which may be a folder.
+    Unreadable,
+    /// The file is in another encoding, or is not text.
+    Undecodable {
+        /// The first line with such bytes, starting at 1.
+        line: usize,
+    },
+}
+
+/// Reads a file of at most `max_bytes`, as UTF-8 or as the UTF-16 that its byte order mark names.
+pub async fn read_text(file: &Blob, max_bytes: usize) -> Result<String, ReadError> {
+    let size = file.size();
+    if size > max_bytes as f64 {
+        return Err(ReadError::TooLarge);
+    }
+    let text = decode(file).await.ok_or(ReadError::Unreadable)?;
+
+    // The browser reports undecodable bytes only by replacing them with U+FFFD. A recording may
+    // quote that character itself, but then its text is as long as its file.
+    if text.len() != size as usize
+        && let Some((before, _)) = text.split_once(char::REPLACEMENT_CHARACTER)
+    {
+        let line = before.split('\n').count();
+        return Err(ReadError::Undecodable { line });
+    }
+    Ok(text)
+}
+
+async fn decode(file: &Blob) -> Option<String> {
+    let reader = FileReader::new().ok()?;
+    let ended = Promise::new(&mut |resolve, _| reader.set_onloadend(Some(&resolve)));
+    reader.read_as_text(file).ok()?;
+    JsFuture::from(ended).await.ok()?;
+    reader.result().ok()?.as_string()
 }

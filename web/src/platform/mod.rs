@@ -28,7 +28,7 @@ pub use color_theme::{
 pub use crash_screen::{has_crashed, report_panic, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
-pub use files::{read_file, save_blob, save_bytes, save_text};
+pub use files::{ReadError, read_text, save_blob, save_bytes, save_text};
 pub use focus::{
     blur_focused_button, close_menus, confirm_focus, cycle_focus, focus, focus_provisionally,
     has_focus_elsewhere, has_visible_focus, is_typing_ahead, is_visible, push_type_ahead,

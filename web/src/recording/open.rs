@@ -8,7 +8,7 @@ use raftworks_view::recording::{RecordedRun, Review, error_text};
 use raftworks_view::t;
 use web_sys::File;
 
-use crate::platform;
+use crate::platform::{self, ReadError};
 use crate::player::{Player, SLICE_MS};
 
 /// The style sheet of everything in this module except the dialog.
@@ -76,21 +76,25 @@ async fn load(player: &Player, id: u64, source: Source) -> Result<Option<Recorde
 }
 
 async fn read(source: &Source) -> Result<String, String> {
-    let text = match source {
-        Source::File(file) if file.size() > Recording::MAX_BYTES as f64 => {
-            return Err(error_text(&RecordingError::TooLarge));
-        }
-        Source::File(file) => platform::read_file(file)
+    match source {
+        Source::File(file) => platform::read_text(file, Recording::MAX_BYTES)
             .await
-            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned()),
-        Source::Example(example) => platform::fetch_text(&example.path()).await,
-        Source::Element => {
-            return platform::recording_from_element()
-                .await
-                .ok_or_else(|| t!("recording-not-in-link").to_owned());
-        }
-    };
-    text.ok_or_else(|| t!("recording-error-read").to_owned())
+            .map_err(|error| read_error_text(&error)),
+        Source::Example(example) => platform::fetch_text(&example.path())
+            .await
+            .ok_or_else(|| t!("recording-error-read").to_owned()),
+        Source::Element => platform::recording_from_element()
+            .await
+            .ok_or_else(|| t!("recording-not-in-link").to_owned()),
+    }
+}
+
+fn read_error_text(error: &ReadError) -> String {
+    match *error {
+        ReadError::TooLarge => error_text(&RecordingError::TooLarge),
+        ReadError::Unreadable => t!("recording-error-read").to_owned(),
+        ReadError::Undecodable { line } => t!("recording-error-encoding", line),
+    }
 }
 
 /// Plays `review` to its end, and loads the styles that showing it needs. Returns `false` if the

@@ -47,6 +47,7 @@ recording-example-noraft = A vote compares the last log index but not its term.
 recording-example-raft-io = A late snapshot moves the state machine back.
 recording-error-format = This file is not a recording.
 recording-error-size = The recording is larger than { $limit } MiB.
+recording-error-encoding = Line { $line } of this file is not UTF-8 text. If it is a recording, save it as UTF-8.
 recording-error-length = The recorded run is too long to play.
 recording-error-version = The recording has format version { $version }, which this version of Raftworks cannot read.
 recording-error-syntax = The recording is invalid at line { $line }, column { $column }: { $message }.

@@ -19,6 +19,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("code_survives_a_reset_and_a_reload", BUILD, reset),
     test("code_survives_a_file_that_replaces_it", BUILD, opened_files),
     test("code_is_not_replaced_by_other_files", BUILD, other_files),
+    test("code_is_read_in_the_encoding_of_its_file", BUILD, encodings),
     chromium_only(test("code_survives_a_paste_over_it", BUILD, pasted_file)),
     test("code_survives_a_look_at_a_later_stage", BUILD, later_stage),
     test("code_from_a_link_leaves_the_own_file_alone", BUILD, link),
@@ -104,15 +105,24 @@ fn saved_code(browser: &Browser<'_>) -> TestResult<String> {
 
 /// Drops a file on `target`, which is an expression that can use the [`PRELUDE`].
 fn drop_file(browser: &Browser<'_>, target: &str, name: &str, text: &str) -> TestResult {
+    drop_contents(browser, target, name, &json!(text))
+}
+
+/// Drops a file whose `contents` are a string or an array of bytes.
+fn drop_contents(browser: &Browser<'_>, target: &str, name: &str, contents: &Value) -> TestResult {
     let script = format!(
         r"{PRELUDE}
+        const [name, contents] = arguments;
+        const part = Array.isArray(contents) ? new Uint8Array(contents) : contents;
         const dataTransfer = new DataTransfer();
-        dataTransfer.items.add(new File([arguments[1]], arguments[0]));
+        dataTransfer.items.add(new File([part], name));
         const event = new DragEvent('drop', {{ bubbles: true, cancelable: true, composed: true }});
         Object.defineProperty(event, 'dataTransfer', {{ value: dataTransfer }});
         {target}.dispatchEvent(event);"
     );
-    browser.run_with(&script, &json!([name, text])).map(drop)
+    browser
+        .run_with(&script, &json!([name, contents]))
+        .map(drop)
 }
 
 /// Makes the next file dialog, which WebDriver cannot operate, choose a file.
@@ -355,6 +365,26 @@ fn other_files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "raftworks.state().servers.length === 7",
     )?;
     check_eq("the code", saved_code(browser)?, own)
+}
+
+fn encodings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// mine")?;
+    let own = saved_code(browser)?;
+
+    let latin_1 = json!(b"let a;\r\n// \xa75.2\r\n");
+    drop_contents(browser, "document.body", "old.js", &latin_1)?;
+    expect_on_page(browser, "old.js cannot be opened: line 2 is not UTF-8 text")?;
+    check_eq("the code", saved_code(browser)?, own)?;
+
+    let units = "\u{feff}let a;\r\n// §5.2\r\n".encode_utf16();
+    let utf16: Vec<u8> = units.flat_map(u16::to_le_bytes).collect();
+    drop_contents(browser, "document.body", "wide.js", &json!(utf16))?;
+    expect_on_page(browser, "Opened wide.js")?;
+    check_eq(
+        "the code",
+        saved_code(browser)?.as_str(),
+        "let a;\n// §5.2\n",
+    )
 }
 
 fn pasted_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {

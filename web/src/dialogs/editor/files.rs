@@ -1,6 +1,5 @@
 //! Saves the editor's text as a file, and opens files in the editor.
 
-use raftworks_scenario::MAX_TEXT_BYTES;
 use raftworks_scenario::recording::Recording;
 use raftworks_view::editor::file::title;
 use raftworks_view::t;
@@ -9,7 +8,7 @@ use yew::prelude::*;
 
 use super::state::{EditorState, OpenedFile};
 use crate::components::button;
-use crate::dialogs::open_file::read_start;
+use crate::dialogs::open_file;
 use crate::dialogs::run_file::save_scenario;
 
 pub(super) fn save_button(state: &EditorState) -> Html {
@@ -141,16 +140,11 @@ fn show(state: &EditorState, file: &OpenedFile) {
 /// Reads a file for the editor, which can show a scenario with errors too.
 async fn read(file: &File) -> Result<OpenedFile, String> {
     let name = file.name();
-    let text = read_start(file).await?;
+    let text = open_file::read(file).await?;
     if Recording::is_recording(&text) {
         return Err(t!("editor-file-is-recording", name));
     }
 
-    let bytes = file.size() as u64;
-    let limit = MAX_TEXT_BYTES as u64;
-    if bytes > limit {
-        return Err(t!("editor-file-too-large", bytes, limit));
-    }
     let text = text.into();
     Ok(OpenedFile { name, text })
 }
