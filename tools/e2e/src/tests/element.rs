@@ -222,6 +222,14 @@ fn changes(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         Object.assign(player, { text: null, src: "/element-test.raft" });
         same("the src property", [await servers(), player.hasAttribute("text")], [6, false]);
 
+        const utf16 = Uint16Array.from("\ufeffservers 2", (letter) => letter.charCodeAt());
+        const realFetch = fetch;
+        window.fetch = async (url, options) =>
+            String(url).endsWith("/utf-16.raft") ? new Response(utf16) : realFetch(url, options);
+        player.src = "/utf-16.raft";
+        same("a file in UTF-16", await servers(), 2);
+        window.fetch = realFetch;
+
         player.setAttribute("together", "");
         player.width = 600;
         await player.state();
