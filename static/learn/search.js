@@ -7,10 +7,10 @@
 
 import { term, words } from "./words.js";
 
-// Per kind of page: a factor for its score, and the most results. Only answers stand on their own.
+// Per kind of page: a factor for its score, and the most results. Short answers come first.
 const KINDS = {
   questions: { boost: 1, limit: 4 },
-  chapters: { boost: 0.7, limit: 1 },
+  chapters: { boost: 0.9, limit: 2 },
   terms: { boost: 0.7, limit: 2 },
   features: { boost: 0.7, limit: 2 },
   steps: { boost: 0.55, limit: 3 },
@@ -22,6 +22,8 @@ const PAIR_WEIGHT = 0.3;
 const TITLE_WEIGHT = 2;
 // The factor for a page whose title is the query, as "Term" is for "what is a term?".
 const EXACT_BOOST = 2;
+// The factor for a page that has the query among its other wordings.
+const ALIAS_BOOST = 1.6;
 // Shorter words have too many neighbors to correct.
 const MIN_TYPO_LENGTH = 6;
 // Results below this fraction of the best score are left out.
@@ -68,6 +70,14 @@ function indexPage(kind, [url, title, section, text, aliases]) {
   const titles = [title, ...aliases].map(termsOf);
   const terms = [...titles, termsOf(text)].flatMap(withPairs);
   return { kind, url, title, section, text, titles, counts: count(terms), length: terms.length };
+}
+
+/** Returns the factor for a page whose title or alias consists of `terms`, in any order. */
+function matchBoost(page, terms) {
+  const key = (list) => [...new Set(list)].sort().join();
+  const [title, ...aliases] = page.titles.map(key);
+  if (title === key(terms)) return EXACT_BOOST;
+  return aliases.includes(key(terms)) ? ALIAS_BOOST : 1;
 }
 
 class Index {
@@ -144,8 +154,7 @@ class Index {
       ...page.titles.map((title) => this.#resemblance(withPairs(title), withPairs(terms))),
     );
 
-    const isExact = page.titles[0].toSorted().join() === terms.toSorted().join();
-    return KINDS[page.kind].boost * (isExact ? EXACT_BOOST : 1) * (inText + TITLE_WEIGHT * inTitle);
+    return KINDS[page.kind].boost * matchBoost(page, terms) * (inText + TITLE_WEIGHT * inTitle);
   }
 
   /** Returns the weight of the shared terms, reduced if they are a small part of either side. */
