@@ -56,3 +56,25 @@ async fn a_failure_on_a_phone_leads_back_to_the_course() {
     page.click("Back to the course").await;
     assert_eq!(page.count("[data-part=chapter-end]"), 1);
 }
+
+#[wasm_bindgen_test]
+async fn the_search_finds_a_rule_by_plain_words() {
+    let page = Page::open("#tab=break-it").await;
+    for (query, rule) in [
+        ("vote twice", "one-vote"),
+        ("Can a node vote twice?", "one-vote"),
+        ("double voting", "save-vote"),
+        ("reads are stale", "confirm-reads"),
+        ("write is lost", "commit-majority"),
+        ("random timeout", "random-timeouts"),
+        ("retries", "apply-once"),
+        ("commit-own-term", "commit-own-term"),
+    ] {
+        page.fill("Search rules", query).await;
+        assert_eq!(page.count(&format!("[data-rule={rule}]")), 1, "{query}");
+        assert_eq!(page.count("[data-rule=noop]"), 0, "{query}");
+    }
+
+    page.fill("Search rules", "vote xylophone").await;
+    assert_eq!(page.count("[data-rule]"), 0);
+}

@@ -3,6 +3,7 @@
 //! Each rule has a handwritten scenario that fails without it, which plays in the tab's own run.
 
 mod rule_list;
+mod rule_search;
 
 use std::rc::Rc;
 

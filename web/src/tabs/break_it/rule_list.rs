@@ -7,7 +7,7 @@ use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::disable_rule;
+use super::{disable_rule, rule_search};
 use crate::components::UiContext;
 use crate::components::caption::{CaptionPane, with_identifiers};
 use crate::components::icons::{Icon, icon};
@@ -68,7 +68,7 @@ fn matching_groups(player: &Player, needle: &str) -> Vec<Html> {
     for (heading, group) in rules() {
         let rows: Vec<Html> = group
             .into_iter()
-            .filter(|rule| matches_search(*rule, needle))
+            .filter(|rule| rule_search::matches(*rule, needle))
             .map(|rule| rule_row(player, rule))
             .collect();
         if !rows.is_empty() {
@@ -108,12 +108,4 @@ fn rule_row(player: &Player, rule: Rule) -> Html {
             </button>
         </li>
     }
-}
-
-fn matches_search(rule: Rule, needle: &str) -> bool {
-    let text = describe::rule_text(rule);
-    [text.sentence, text.keywords, rule.name()]
-        .join(" ")
-        .to_ascii_lowercase()
-        .contains(needle)
 }
