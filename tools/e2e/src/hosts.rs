@@ -15,6 +15,10 @@ const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".t
 const BLANK_PAGE: &str = "<!doctype html><html lang=\"en\"><head><title>Host</title>\
     <link rel=\"icon\" href=\"data:,\"></head><body></body></html>";
 
+/// A page that browsers lay out in quirks mode.
+const PAGE_WITHOUT_DOCTYPE: &str = "<link rel=\"icon\" href=\"data:,\">\
+    <script type=\"module\" src=\"raft-playground.js\"></script>";
+
 /// A kind of web host.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WebHost {
@@ -143,6 +147,9 @@ impl HostedFiles {
             }
             // The demo page is not in the package, but its relative URLs resolve there.
             WebHost::Package | WebHost::Isolated if path == "host.html" => self.site.clone(),
+            WebHost::Package if path == "no-doctype.html" => {
+                return Some(PAGE_WITHOUT_DOCTYPE.into());
+            }
             WebHost::Package
             | WebHost::Isolated
             | WebHost::FramesDenied

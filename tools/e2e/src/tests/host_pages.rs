@@ -36,6 +36,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         packaged_figure,
     ),
     test(
+        "a_player_keeps_its_height_in_a_page_without_a_doctype",
+        "raft-playground/no-doctype.html",
+        without_doctype,
+    ),
+    test(
         "a_host_with_fading_slides_plays_the_visible_one",
         HOST,
         slides,
@@ -193,6 +198,38 @@ fn packaged_figure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             await player.press();
         }"#;
     script(browser, body).map(drop)
+}
+
+fn without_doctype(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let measure = r#"
+        const heights = [];
+        for (const attributes of [
+            "src=figures/election.raft ui=button",
+            "src=figures/election.raft ui=button height=250",
+            "scenario=leader-crash",
+            "scenario=leader-crash height=700",
+        ]) {
+            const [player] = mount(`<raft-playground ${attributes}></raft-playground>`);
+            await player.state();
+            await until(() => player.shadowRoot.querySelector(".revealed, .connected"));
+            await until(() => player.shadowRoot.querySelector(".spacer").style.minHeight);
+            heights.push([player.offsetHeight, frameOf(player).offsetHeight]);
+        }
+        return heights;"#;
+    let set_width = "document.body.style.cssText = 'width: 680px; max-width: none; padding: 0'";
+
+    let mode = browser.run("return document.compatMode")?;
+    check_eq("the mode", mode, json!("BackCompat"))?;
+    browser.run(set_width)?;
+    let heights = script(browser, measure)?;
+
+    browser.navigate(&server.url(HOST))?;
+    browser.wait(
+        "the element",
+        "return !!customElements.get('raft-playground')",
+    )?;
+    browser.run(set_width)?;
+    check_eq("the heights", heights, script(browser, measure)?)
 }
 
 fn slides(browser: &Browser<'_>, _: &TestServer) -> TestResult {
