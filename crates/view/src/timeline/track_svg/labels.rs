@@ -90,10 +90,11 @@ impl StepLabel {
         }
     }
 
-    /// Returns the left edge. A label that does not fit to the right of its line goes to the left.
+    /// Returns the left edge. A label that does not fit to the right of its line goes to the left,
+    /// but not past the start of the timeline.
     fn start(&self, timeline_width: f64) -> f64 {
         if self.x + self.width() > timeline_width {
-            self.x - self.width()
+            (self.x - self.width()).max(0.0)
         } else {
             self.x
         }
@@ -267,6 +268,23 @@ mod tests {
         }
         assert!(draw(&view, 816.0, &[]).contains(">crash<"));
         assert!(!draw(&view, 300.0, &[]).contains(">crash<"));
+    }
+
+    #[test]
+    fn step_labels_start_within_a_narrow_timeline() {
+        let view = TimelineBuilder::default().update(&run_of(TEXT, 5_000_000), 0);
+        let steps: Vec<StepMarker> = (1..=9)
+            .map(|number| StepMarker {
+                time_us: 1_000_000 + number * 100_000,
+                breaks_rule: number == 8,
+            })
+            .collect();
+
+        for width in [60.0, 95.0, 150.0] {
+            for label in step_labels(&view, width, &steps) {
+                assert!(label.start(width) >= 0.0, "{width}");
+            }
+        }
     }
 
     #[test]
