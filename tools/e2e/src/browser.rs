@@ -71,6 +71,26 @@ impl<'a> Browser<'a> {
         self.session.reset(server)
     }
 
+    /// Collects the findings of `inspect` with the viewport at the size of each of `screens`, and
+    /// then restores it. This is much faster than reaching the page's state again. Chromium only.
+    pub(crate) fn inspect_on(
+        &self,
+        screens: &[DeviceProfile],
+        inspect: impl Fn() -> TestResult<Vec<String>>,
+    ) -> TestResult<Vec<String>> {
+        let mut all = Vec::new();
+        for screen in screens {
+            self.session.emulate_screen(*screen)?;
+            for finding in inspect()? {
+                all.push(format!("at {}x{}, {finding}", screen.width, screen.height));
+            }
+        }
+
+        self.session.emulate_screen(self.session.device())?;
+        self.wait_for_render()?;
+        Ok(all)
+    }
+
     pub(crate) fn kind(&self) -> BrowserKind {
         self.session.kind()
     }

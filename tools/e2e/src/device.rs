@@ -62,10 +62,27 @@ impl DeviceProfile {
         ..DeviceProfile::PHONE
     };
 
-    /// The smallest phone that the playground supports.
+    /// A narrow phone.
     pub(crate) const SMALL_PHONE: DeviceProfile = DeviceProfile {
         width: 360,
         height: 740,
         ..DeviceProfile::PHONE
     };
+
+    /// The phones with the least height: two small ones between the bars of their browsers, and one
+    /// in landscape orientation.
+    pub(crate) const SHORTEST_PHONES: [DeviceProfile; 3] = [
+        DeviceProfile::phone(375, 553),
+        DeviceProfile::phone(320, 454),
+        DeviceProfile::phone(844, 390),
+    ];
+
+    /// Returns a phone with the given viewport.
+    pub(crate) const fn phone(width: u32, height: u32) -> DeviceProfile {
+        DeviceProfile {
+            width,
+            height,
+            ..DeviceProfile::PHONE
+        }
+    }
 }

@@ -1,9 +1,11 @@
 // Returns the texts and controls that a user cannot see, because they are covered, clipped or off
 // screen. Anything that scrolling brings into view counts as visible. Also returns the controls
-// that cover any part of a server.
+// that cover any part of a server, and the texts that are printed over the drawing.
 
 // Elements that are meant to lie on top of others until the user dismisses them.
 const POPUPS = ".commands, .notice, .status-bar, .guard";
+// Like a dialog, the menus of the page, of the title and of Build are not about the picture.
+const MENUS = ".header, [data-menu=title] > .commands, [data-menu=stages], .guard";
 const CONTROLS = "button, a[href], input, select, textarea, summary, [role=slider]";
 // Pixels by which a box may stick out, for rounding and for line boxes that exceed their glyphs.
 const TOLERANCE = 3;
@@ -124,22 +126,38 @@ function check(element, lines, isControl) {
   }
 }
 
+/** Returns whether the area that all `shapes` share is more than `margin` pixels wide and high. */
+function overlap(shapes, margin) {
+  const boxes = shapes.map((shape) => shape.getBoundingClientRect());
+  const extent = (start, end) =>
+    Math.min(...boxes.map((box) => box[end])) - Math.max(...boxes.map((box) => box[start]));
+  return extent("left", "right") > margin && extent("top", "bottom") > margin;
+}
+
 /** Reports each server that the unclipped part of `control` overlaps. */
 function checkServersBelow(control) {
   const frames = [control, ...clippingAncestors(control)];
   for (const server of root.querySelectorAll(".stage .server .body")) {
-    const boxes = [server, ...frames].map((element) => element.getBoundingClientRect());
-    const overlap = (start, end) =>
-      Math.min(...boxes.map((box) => box[end])) - Math.max(...boxes.map((box) => box[start]));
-    if (overlap("left", "right") > 0 && overlap("top", "bottom") > 0)
+    if (overlap([server, ...frames], 0))
       problems.add(`${describe(control)} covers ${server.closest(".server").dataset.key}`);
+  }
+}
+
+/** Reports a label, server or log entry on which the unclipped part of a text is printed. */
+function checkDrawingBelow(element, range) {
+  const frames = [range, ...clippingAncestors(element)];
+  for (const stage of root.querySelectorAll(".stage > .cluster")) {
+    if (!overlap([stage, ...frames], TOLERANCE)) continue;
+    const below = [...stage.querySelectorAll("text, .body, .cell")].find(
+      (shape) =>
+        !shape.closest(".message") && overlap([shape, ...frames], TOLERANCE) && isShown(shape),
+    );
+    if (below) problems.add(`${describe(element)} is printed over ${describe(below)}`);
   }
 }
 
 for (const control of root.querySelectorAll(CONTROLS)) {
   if (!isShown(control) || control.closest("svg")) continue;
-  // Like a dialog, the menus of the page, of the title and of Build are not about the picture.
-  const MENUS = ".header, [data-menu=title] > .commands, [data-menu=stages], .guard";
   if (!control.closest(MENUS)) checkServersBelow(control);
   check(control, control, true);
 }
@@ -149,11 +167,13 @@ for (let text = texts.nextNode(); text; text = texts.nextNode()) {
   const element = text.parentElement;
   if (!text.data.trim() || !isShown(element) || element.closest("textarea, option, .message"))
     continue;
-  // An ellipsis shortens a label on purpose, and shows that it has.
-  if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
 
   const range = document.createRange();
   range.selectNodeContents(text);
+  if (!element.closest(`svg, ${POPUPS}, ${MENUS}`)) checkDrawingBelow(element, range);
+
+  // An ellipsis shortens a label on purpose, and shows that it has.
+  if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
   // Firefox measures a range of SVG text wrongly. Such text has one line, so its element will do.
   check(element, element instanceof SVGElement ? element : range, false);
 }

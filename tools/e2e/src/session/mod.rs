@@ -152,14 +152,20 @@ impl<'a> WebDriverSession<'a> {
         self.post("goog/cdp/execute", &body)
     }
 
-    fn emulate(&self, device: DeviceProfile) -> TestResult {
+    /// Gives the viewport the size of `device`. Chromium only.
+    pub(crate) fn emulate_screen(&self, device: DeviceProfile) -> TestResult {
         let metrics = json!({
             "width": device.width,
             "height": device.height,
             "deviceScaleFactor": 1,
             "mobile": device.touch,
         });
-        self.cdp("Emulation.setDeviceMetricsOverride", &metrics)?;
+        self.cdp("Emulation.setDeviceMetricsOverride", &metrics)
+            .map(drop)
+    }
+
+    fn emulate(&self, device: DeviceProfile) -> TestResult {
+        self.emulate_screen(device)?;
 
         let touch = json!({ "enabled": device.touch });
         self.cdp("Emulation.setTouchEmulationEnabled", &touch)?;

@@ -33,6 +33,7 @@ mod sandbox;
 mod saved_charts;
 mod saved_runs;
 mod share;
+mod short_phones;
 mod steps;
 mod translators;
 mod visibility;
@@ -137,6 +138,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     sandbox::TESTS,
     steps::TESTS,
     first_visit::TESTS,
+    short_phones::TESTS,
     contents::TESTS,
     challenges::TESTS,
     build::TESTS,

@@ -32,14 +32,14 @@ const fn without_motion(device: DeviceProfile) -> DeviceProfile {
 
 pub(super) const TESTS: &[BrowserTest] = &[
     all_views_test(
-        "every_view_is_visible_on_a_small_phone",
+        "every_view_is_visible_on_small_phones",
         DeviceProfile::SMALL_PHONE,
         every_view,
     ),
     all_views_test(
-        "every_rule_is_visible_on_a_small_phone",
+        "every_rule_is_visible_on_small_phones",
         without_motion(DeviceProfile::SMALL_PHONE),
-        every_rule,
+        |browser, _| walk_rules(browser, findings_on_phones),
     ),
     all_views_test(
         "every_rule_is_visible_on_a_tablet",
@@ -52,9 +52,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
         every_rule,
     ),
     all_views_test(
-        "every_chapter_is_visible_on_a_small_phone",
+        "every_chapter_is_visible_on_small_phones",
         DeviceProfile::SMALL_PHONE,
-        every_chapter,
+        |browser, _| walk_course(browser, 0, findings_on_phones),
     ),
     all_views_test(
         "every_step_fits_on_a_short_phone",
@@ -85,16 +85,23 @@ pub(super) const TESTS: &[BrowserTest] = &[
     }),
 ];
 
-fn findings(browser: &Browser<'_>) -> TestResult<Vec<String>> {
+pub(super) fn findings(browser: &Browser<'_>) -> TestResult<Vec<String>> {
     browser.wait_for_render()?;
     Ok(texts(&browser.run(SCRIPT)?))
+}
+
+/// Returns the findings in the window as it is, and on the shortest phones.
+fn findings_on_phones(browser: &Browser<'_>) -> TestResult<Vec<String>> {
+    let mut all = findings(browser)?;
+    all.extend(browser.inspect_on(&DeviceProfile::SHORTEST_PHONES, || findings(browser))?);
+    Ok(all)
 }
 
 fn every_view(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let mut all = Vec::new();
     for view in VIEWS {
         view.show(browser, server)?;
-        for finding in findings(browser)? {
+        for finding in findings_on_phones(browser)? {
             all.push(format!("{}: {finding}", view.name));
         }
 
@@ -172,6 +179,14 @@ fn show_failure(browser: &Browser<'_>, rule: &str) -> TestResult {
 }
 
 fn every_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    walk_rules(browser, findings)
+}
+
+/// Disables each rule in turn, and inspects its failure.
+fn walk_rules(
+    browser: &Browser<'_>,
+    inspect: impl Fn(&Browser<'_>) -> TestResult<Vec<String>>,
+) -> TestResult {
     browser.click("[data-nav=break-it]")?;
     let list = r"
         const rows = [...document.querySelectorAll('[data-rule]')];
@@ -181,7 +196,7 @@ fn every_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     for rule in texts(&browser.wait("the rules", list)?) {
         browser.click(".more-rules > summary")?;
         show_failure(browser, &rule)?;
-        for finding in findings(browser)? {
+        for finding in inspect(browser)? {
             all.push(format!("{rule}: {finding}"));
         }
         browser.click("[data-command=another-rule]")?;
@@ -220,7 +235,7 @@ fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     Ok(())
 }
 
-/// Breaks the layout in each of the four ways, and checks that the script notices.
+/// Breaks the layout in each way, and checks that the script notices.
 fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_failure(browser, "one-vote")?;
     check_no_findings(&findings(browser)?)?;
@@ -243,6 +258,10 @@ fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         (
             ".button-row .pill { position: fixed; inset: 0 }",
             "covers server-1",
+        ),
+        (
+            ".headline { position: fixed; inset: 100px 0 auto; font-size: 80px }",
+            "is printed over",
         ),
     ] {
         let add_style = format!(
