@@ -63,8 +63,13 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
 
     if tools.wasm_opt {
         for module in files.iter().filter(|file| has_extension(file, "wasm")) {
-            // Functions with similar names have similar code, which compresses better in sequence.
+            // Instances of one generic function compress well if they are in sequence, and if
+            // they are not inlined. The lowest addresses are the far end of the stack.
             run(command("wasm-opt")
+                .args([
+                    "--one-caller-inline-max-function-size=60",
+                    "--low-memory-unused",
+                ])
                 .args(["-Oz", "--reorder-functions-by-name", "--strip-debug"])
                 .args(["--strip-producers", "--strip-target-features"])
                 .args([module.as_path(), Path::new("-o"), module.as_path()])
