@@ -13,7 +13,7 @@
 //! For example, if only the link between servers 1 and 3 of three is cut, servers 1 and 2 are a
 //! fully connected quorum. Server 3 can still send to server 2, so the second case applies.
 
-use raftworks_core::{Index, Members, Role, ServerId};
+use raftworks_core::{Members, Role, ServerId};
 use raftworks_sim::{DiskState, HealedQuorum, Host, ResourceLimit, World};
 
 /// Number of servers whose subsets are searched for a fully connected quorum. Further servers are
@@ -82,8 +82,7 @@ impl Guarantee {
             .servers
             .iter()
             .copied()
-            .filter(|&id| leader.node().configuration().contains(id))
-            .filter(|&id| are_connected(world, leader.id(), id))
+            .filter(|&id| is_connected_member(world, leader, id))
             .filter_map(|id| world.host(id))
     }
 
@@ -94,17 +93,21 @@ impl Guarantee {
             return false;
         }
 
+        let is_follower =
+            |id| self.healthy.servers.contains(&id) && is_connected_member(world, leader, id);
         let mut followers = self.followers(world, leader);
-        let is_follower = |id| followers.clone().any(|host| host.id() == id);
-        can_commit_with(leader, is_follower) && followers.all(|host| is_following(host, leader))
+        followers.all(|host| is_following(host, leader)) && can_commit_with(leader, is_follower)
     }
 }
 
 /// Returns whether the servers that satisfy `counts` are a commit quorum for `leader`.
 pub(super) fn can_commit_with(leader: &Host, counts: impl Fn(ServerId) -> bool) -> bool {
-    // Pretend that exactly those servers store entry 1, and ask whether it is committed.
-    let match_index = |id| Index(counts(id).into());
-    leader.node().configuration().quorum_index(match_index) > Index::ZERO
+    let configuration = leader.node().configuration();
+    configuration.members().is_some() && configuration.missing(counts).is_empty()
+}
+
+fn is_connected_member(world: &World, leader: &Host, id: ServerId) -> bool {
+    leader.node().configuration().contains(id) && are_connected(world, leader.id(), id)
 }
 
 pub(super) fn is_following(host: &Host, leader: &Host) -> bool {

@@ -154,20 +154,21 @@ impl<'a> QuorumAnalysis<'a> {
     /// Returns the eligible leader that can commit, or else the eligible server with the most
     /// up-to-date log.
     fn best_host(self, is_eligible: &dyn Fn(&Host) -> bool) -> Option<&'a Host> {
-        let rank = |host: &&Host| {
+        let mut best = None;
+        let mut best_rank = None;
+        for host in self.world.hosts() {
             let serves = self.can_commit(host).then(|| host.node().term());
             let has_members = host.node().configuration().members().is_some();
             let last = host.node().log().last();
-            (serves, has_members, last, host.is_leader(), host.is_up())
-        };
+            let rank = Some((serves, has_members, last, host.is_leader(), host.is_up()));
 
-        // `max_by_key` returns the last maximum, so reversing lets the lowest ID win a tie.
-        self.world
-            .hosts()
-            .iter()
-            .rev()
-            .filter(|host| is_eligible(host))
-            .max_by_key(rank)
+            // The lowest ID wins a tie. `is_eligible` comes last, because it may count a quorum.
+            if rank > best_rank && is_eligible(host) {
+                best = Some(host);
+                best_rank = rank;
+            }
+        }
+        best
     }
 
     /// Returns whether `host` has a configuration, and no server knows a later one to be committed.

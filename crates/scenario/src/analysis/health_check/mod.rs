@@ -142,13 +142,16 @@ fn without_disk_reset(actions: &[Action]) -> &[Action] {
     }
 }
 
-/// Returns the slowest voter that a commit quorum needs after an action.
+/// Returns the slowest voter that a commit quorum needs after an action, if it lags.
 fn slowest_needed_voter(before: &Voters<'_>, after: &Voters<'_>) -> Option<ServerId> {
     // If the quorum depends on a lagging voter already, the action is not the reason.
-    if before.lag_of_quorum()?.entries >= MIN_LAG_ENTRIES {
+    if !before.has_quorum(Contribution::Store) || before.lagging_voter_of_quorum().is_some() {
         return None;
     }
-    Some(after.lag_of_quorum()?.server)
+    if !after.has_quorum(Contribution::Store) {
+        return None;
+    }
+    after.lagging_voter_of_quorum()
 }
 
 /// Checks a forced reconfiguration to `members`, which continues from the log of `server`.

@@ -7,7 +7,7 @@ use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
 
-use super::QuorumKind;
+use super::{MIN_LAG_ENTRIES, QuorumKind};
 use crate::ScenarioWorld;
 use crate::analysis::replicas::{first_conflict, known_committed};
 
@@ -38,9 +38,9 @@ struct LinkState {
 
 /// The number of committed entries that a server lacks. The field order sorts by that number.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Lag {
-    pub(super) entries: u64,
-    pub(super) server: ServerId,
+struct Lag {
+    entries: u64,
+    server: ServerId,
 }
 
 impl<'a> Voters<'a> {
@@ -232,13 +232,9 @@ impl<'a> Voters<'a> {
             })
     }
 
-    /// Returns the lag of the voter that is furthest behind in the most up-to-date commit quorum,
-    /// or `None` if there is no commit quorum.
-    pub(super) fn lag_of_quorum(&self) -> Option<Lag> {
-        if !self.has_quorum(Contribution::Store) {
-            return None;
-        }
-
+    /// Returns the voter that is furthest behind in the most up-to-date commit quorum, if its lag
+    /// is worth a note. There must be a commit quorum.
+    pub(super) fn lagging_voter_of_quorum(&self) -> Option<ServerId> {
         let mut lags: BinaryHeap<_> = self
             .world
             .hosts()
@@ -251,10 +247,12 @@ impl<'a> Voters<'a> {
 
         // Subtract the servers that are furthest behind, until one is needed.
         let mut remaining = self.clone();
-        while let Some(lag) = lags.pop() {
+        while let Some(lag) = lags.pop()
+            && lag.entries >= MIN_LAG_ENTRIES
+        {
             remaining.stopped.push(lag.server);
             if !remaining.has_quorum(Contribution::Store) {
-                return Some(lag);
+                return Some(lag.server);
             }
         }
         None
