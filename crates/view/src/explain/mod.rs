@@ -12,9 +12,11 @@
 //! - `health_check`: the note beside an action, such as that it leaves no majority.
 //! - `action_report`: what followed the user's last action, such as downtime and waiting requests.
 //! - `run_history`: the faults, leaders and elections of a whole run.
+//! - `condition_inputs`: the state on which its list of faults depends.
 
 pub mod action_report;
 pub mod answer_feedback;
+mod condition_inputs;
 pub mod counterexample;
 pub mod health_check;
 pub mod journal;

@@ -11,6 +11,7 @@ use raftworks_scenario::analysis::action_impact::RequestSummary;
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
 use raftworks_sim::{Index, Note, Role, ServerId, StepDownReason, Term, Time};
 
+use super::condition_inputs::ConditionInputs;
 use super::status::{Claim, fault_claim, obstacles};
 use crate::t;
 
@@ -26,6 +27,8 @@ pub struct RunHistory {
     pub snapshots: Vec<InstalledSnapshot>,
     /// The conditions after each change, in order.
     conditions: Vec<Conditions>,
+    /// The state from which the last conditions were derived.
+    inputs: ConditionInputs,
     /// The requests that the run's own history no longer has.
     evicted_requests: RequestSummary,
     /// The cluster's shortest election timeout.
@@ -168,6 +171,9 @@ impl RunHistory {
     }
 
     fn observe_conditions(&mut self, world: &ScenarioWorld) {
+        if !self.inputs.update(world) {
+            return;
+        }
         self.election_timeout_us = world.settings().election_timeout.min_us;
 
         let new = Conditions::new(world);
@@ -271,6 +277,7 @@ impl RunHistory {
 }
 
 impl Conditions {
+    /// Derives the conditions. [`ConditionInputs`] must cover everything that this reads.
     fn new(world: &ScenarioWorld) -> Conditions {
         let mut faults = active_faults(world);
         // Obstacles, full logs and removals are derived from the rules and the internal state of

@@ -32,6 +32,20 @@ impl Recorder {
     pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         self.history.observe(world);
 
+        // The history skips most events, whereas a new one derives the conditions from scratch.
+        let from_now = Outage {
+            start: world.now(),
+            end: None,
+            is_failover: false,
+        };
+        assert_eq!(
+            self.history.conditions_during(from_now),
+            Recorder::new(world).history.conditions_during(from_now),
+            "after {:?} of\n{}",
+            world.event(),
+            world.scenario()
+        );
+
         for &(server, note) in &world.last_event().unwrap().notes {
             if matches!(
                 note,
