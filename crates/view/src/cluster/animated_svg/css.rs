@@ -1,5 +1,6 @@
 //! Writes the `@keyframes` rules and the style sheet of an animated SVG.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::markup::number::Fixed;
@@ -76,6 +77,8 @@ pub(super) struct AnimationSheet {
     pub(super) still_ms: f64,
     /// The keyframes and timing-function declaration of each rule.
     rules: Vec<(String, &'static str)>,
+    /// The position in `rules` of the rule with these keyframes.
+    positions: BTreeMap<String, usize>,
 }
 
 impl AnimationSheet {
@@ -85,6 +88,7 @@ impl AnimationSheet {
             duration_ms,
             still_ms,
             rules: Vec::new(),
+            positions: BTreeMap::new(),
         }
     }
 
@@ -94,9 +98,8 @@ impl AnimationSheet {
         } else {
             ""
         };
-        let existing = self.rules.iter().position(|(rule, _)| *rule == frames);
-        existing.unwrap_or_else(|| {
-            self.rules.push((frames, timing));
+        *self.positions.entry(frames).or_insert_with_key(|frames| {
+            self.rules.push((frames.clone(), timing));
             self.rules.len() - 1
         })
     }

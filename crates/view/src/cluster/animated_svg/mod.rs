@@ -8,6 +8,7 @@ mod captions;
 mod css;
 mod document;
 mod excerpt;
+mod layer;
 mod recorder;
 mod scene;
 mod sprite;
@@ -19,8 +20,9 @@ pub use document::Document;
 pub use excerpt::{Excerpt, FinalFrame, Footage, Length, draw_caption, record_still};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
-use recorder::Recorder;
+use recorder::{Format, Recorder};
 pub use scene::ImageSubject;
+use scene::Scene;
 pub use steps::{AnimationStep, record_steps};
 
 use super::{DisplayOptions, Viewport};
@@ -115,14 +117,24 @@ impl std::error::Error for TooLong {}
 /// # Errors
 ///
 /// Returns [`TooLong`] if the animation would exceed the limit on its duration or on its frames.
-pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
-    let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
-    let mut pacer = Pacer::at(&run, options.from.time);
+pub fn record(run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
+    // Drawing takes most of the time, so a rehearsal without it finds out about the limits.
+    if options.is_animated() {
+        let mut rehearsal = Recorder::of_scene(Scene::Blank, Format::new(options, 0));
+        play(&mut rehearsal, run.fork(), options)?;
+    }
 
+    let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
+    play(&mut recorder, run, options)?;
+    Ok(recorder.finish())
+}
+
+fn play(recorder: &mut Recorder, mut run: Run, options: &RecordOptions) -> Result<(), TooLong> {
+    let mut pacer = Pacer::at(&run, options.from.time);
     if !options.is_animated() {
         recorder.set_caption(options.caption(run.world()));
         recorder.hold(&run, &pacer, DisplayOptions::default(), 0.0);
-        return Ok(recorder.finish());
+        return Ok(());
     }
 
     let caption_of = |world: &ScenarioWorld| options.caption(world);
@@ -133,8 +145,7 @@ pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLon
         options.until,
         &caption_of,
         &mut async || {},
-    ))?;
-    Ok(recorder.finish())
+    ))
 }
 
 /// Returns the maximum number of small-print lines that any caption in the time range needs.

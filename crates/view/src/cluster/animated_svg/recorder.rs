@@ -5,6 +5,7 @@ use std::rc::Rc;
 use raftworks_scenario::{Run, ScenarioWorld};
 
 use super::css::AnimationSheet;
+use super::layer::Layer;
 use super::scene::Scene;
 use super::sprite::{Keyframe, Sprite};
 use super::{Animation, ImageSubject, MAX_FRAMES, MAX_MINUTES, RecordOptions, TooLong, captions};
@@ -16,8 +17,6 @@ use crate::timeline::{Pacer, Plan, Position, Progress, Stop, reading_ms};
 const MAX_INTERVAL_MS: f64 = 140.0;
 /// The time before the end of the animation at which its last frame is sampled, in milliseconds.
 const STILL_BEFORE_END_MS: f64 = 10.0;
-/// Identifies the selection outline, which exported images omit.
-const SELECTION_CLASS: &str = "class=\"mark\"";
 
 /// The properties of an image that stay the same in every frame.
 #[derive(Clone, Copy)]
@@ -32,6 +31,16 @@ pub(super) struct Format {
 }
 
 impl Format {
+    pub(super) fn new(options: &RecordOptions, small_lines: usize) -> Format {
+        Format {
+            viewport: options.viewport,
+            is_animated: options.is_animated(),
+            small_lines: options.has_captions.then_some(small_lines),
+            max_ms: MAX_MINUTES * 60_000.0,
+            css_prefix: options.css_prefix,
+        }
+    }
+
     /// Returns the part of the image above the captions.
     pub(super) fn drawing_area(self) -> Viewport {
         Viewport {
@@ -52,20 +61,14 @@ pub(super) struct Recorder {
     captions: Vec<String>,
     /// The SVG elements of the current caption.
     caption_lines: Vec<String>,
-    sprites: Vec<Sprite>,
+    layer: Layer,
     duration_ms: f64,
     frames: usize,
 }
 
 impl Recorder {
     pub(super) fn new(run: &Run, options: &RecordOptions, small_lines: usize) -> Recorder {
-        let format = Format {
-            viewport: options.viewport,
-            is_animated: options.is_animated(),
-            small_lines: options.has_captions.then_some(small_lines),
-            max_ms: MAX_MINUTES * 60_000.0,
-            css_prefix: options.css_prefix,
-        };
+        let format = Format::new(options, small_lines);
         let range = (options.from.time, options.until.time);
         let scene = Scene::new(options.subject, format.drawing_area(), run, range);
         Recorder {
@@ -81,7 +84,7 @@ impl Recorder {
             is_placeholder: false,
             captions: Vec::new(),
             caption_lines: Vec::new(),
-            sprites: Vec::new(),
+            layer: Layer::default(),
             duration_ms: 0.0,
             frames: 0,
         }
@@ -221,15 +224,17 @@ impl Recorder {
         }
 
         for line in &self.caption_lines {
-            Sprite::find_or_insert(&mut self.sprites, &mut cursor, line, line, |_| true)
-                .show(shown);
+            let position = self
+                .layer
+                .find_or_insert(&mut cursor, line, line, &|_| true);
+            self.layer.sprites[position].show(shown);
         }
     }
 
     /// Makes `part` visible during the interval `shown`, and returns its sprite. A new sprite is
-    /// inserted at `cursor`, as in [`Sprite::find_or_insert`].
+    /// inserted at `cursor`, as in [`Layer::find_or_insert`].
     fn show(&mut self, part: &SvgPart, shown: (f64, f64), cursor: &mut usize) -> &mut Sprite {
-        let mut opening = format!("<g class=\"{}\">", part.class);
+        let mut opening = ["<g class=\"", &part.class, "\">"].concat();
         if !self.format.is_animated && !part.accessible_name.is_empty() {
             opening.extend(["<title>", &escape::xml(&part.accessible_name), "</title>"]);
         }
@@ -246,15 +251,12 @@ impl Recorder {
         let (from_ms, _) = shown;
         let is_free =
             |sprite: &Sprite| sprite.owner == part.key || sprite.visible_until_ms() < from_ms;
-        let sprite = Sprite::find_or_insert(&mut self.sprites, cursor, &key, &opening, is_free);
+        let position = self.layer.find_or_insert(cursor, &key, &opening, &is_free);
+
+        let sprite = &mut self.layer.sprites[position];
         sprite.owner.clone_from(&part.key);
         sprite.show(shown);
-
-        let mut child_cursor = 0;
-        for leaf in elements(&part.markup).filter(|leaf| !leaf.contains(SELECTION_CLASS)) {
-            let children = &mut sprite.children;
-            Sprite::find_or_insert(children, &mut child_cursor, leaf, leaf, |_| true).show(shown);
-        }
+        sprite.show_content(&part.markup, shown);
         sprite
     }
 
@@ -262,7 +264,7 @@ impl Recorder {
     pub(super) fn frame(&self, at_ms: f64) -> String {
         let at_ms = at_ms.min(self.duration_ms - STILL_BEFORE_END_MS);
         let mut svg = String::new();
-        for sprite in &self.sprites {
+        for sprite in &self.layer.sprites {
             sprite.write_frame(at_ms, &mut svg);
         }
         svg
@@ -281,7 +283,7 @@ impl Recorder {
 
         let mut sheet = AnimationSheet::new(self.format.css_prefix, duration_ms, still_ms);
         let mut svg = String::new();
-        for sprite in &self.sprites {
+        for sprite in &self.layer.sprites {
             sprite.write(&[(0.0, duration_ms)], &mut sheet, &mut svg);
         }
 
@@ -294,24 +296,4 @@ impl Recorder {
             size: (self.format.viewport.width, self.format.viewport.height),
         }
     }
-}
-
-/// Iterates over the leaf elements of SVG markup, flattening groups.
-fn elements(markup: &str) -> impl Iterator<Item = &str> {
-    let mut rest = markup;
-    std::iter::from_fn(move || {
-        while let Some(group) = rest.strip_prefix("<g ").or(rest.strip_prefix("</g")) {
-            rest = group.split_once('>').map_or("", |(_, after)| after);
-        }
-        rest = rest.trim_start();
-
-        let end = if rest.starts_with("<text") {
-            "</text>"
-        } else {
-            "/>"
-        };
-        let (element, after) = rest.split_at(rest.find(end)? + end.len());
-        rest = after.trim_start();
-        Some(element)
-    })
 }

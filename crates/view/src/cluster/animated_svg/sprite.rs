@@ -4,6 +4,7 @@
 use std::fmt::Write as _;
 
 use super::css::{AnimationSheet, FrameWriter, HIDDEN};
+use super::layer::Layer;
 use crate::cluster::translate;
 use crate::markup::number::{Fixed, tenths};
 use crate::markup::svg::Point;
@@ -13,11 +14,12 @@ const TOLERANCE_PX: f64 = 1.0;
 /// The same tolerance for an opacity and for a dash offset, which both range from 0 to 1.
 const OPACITY_TOLERANCE: f64 = 0.02;
 const DASH_TOLERANCE: f64 = 0.01;
+/// Identifies the selection outline, which exported images omit.
+const SELECTION_CLASS: &str = "class=\"mark\"";
 
 /// A piece of markup with its visibility intervals and its motion.
+#[derive(Default)]
 pub(super) struct Sprite {
-    /// Identifies the appearance. Parts with the same key can reuse this sprite.
-    key: String,
     /// Key of the part that last used this sprite.
     pub(super) owner: String,
     /// The element's markup, or the opening tags for a group.
@@ -27,7 +29,10 @@ pub(super) struct Sprite {
     /// Keyframes with their times in milliseconds. Empty if the sprite has no position of its own.
     keyframes: Vec<(f64, Keyframe)>,
     /// Child sprites, if this is a group.
-    pub(super) children: Vec<Sprite>,
+    children: Layer,
+    /// The markup that the group showed last, and the positions of its elements in `children`.
+    content: String,
+    content_positions: Vec<usize>,
 }
 
 /// The animated properties of a sprite at one keyframe.
@@ -40,33 +45,32 @@ pub(super) enum Keyframe {
 }
 
 impl Sprite {
-    /// Returns a free sprite with this key, or inserts a new one at `cursor`. Moves `cursor` past
-    /// the result, so that new sprites keep their drawing order.
-    pub(super) fn find_or_insert<'a>(
-        sprites: &'a mut Vec<Sprite>,
-        cursor: &mut usize,
-        key: &str,
-        markup: &str,
-        is_free: impl Fn(&Sprite) -> bool,
-    ) -> &'a mut Sprite {
-        let found = sprites
-            .iter()
-            .position(|sprite| sprite.key == key && is_free(sprite));
-        let index = found.unwrap_or_else(|| {
-            let new = Sprite {
-                key: key.to_owned(),
-                owner: String::new(),
-                markup: markup.to_owned(),
-                visible_ms: Vec::new(),
-                keyframes: Vec::new(),
-                children: Vec::new(),
-            };
-            sprites.insert(*cursor, new);
-            *cursor
-        });
+    pub(super) fn new(markup: &str) -> Sprite {
+        Sprite {
+            markup: markup.to_owned(),
+            ..Sprite::default()
+        }
+    }
 
-        *cursor = (index + 1).max(*cursor);
-        &mut sprites[index]
+    /// Makes the elements of `markup` visible as children during the interval `shown`.
+    pub(super) fn show_content(&mut self, markup: &str, shown: (f64, f64)) {
+        // Most frames only move a group.
+        if self.content != markup {
+            markup.clone_into(&mut self.content);
+            self.content_positions.clear();
+
+            let mut cursor = 0;
+            for leaf in elements(markup).filter(|leaf| !leaf.contains(SELECTION_CLASS)) {
+                let position = self
+                    .children
+                    .find_or_insert(&mut cursor, leaf, leaf, &|_| true);
+                self.content_positions.push(position);
+            }
+        }
+
+        for &position in &self.content_positions {
+            self.children.sprites[position].show(shown);
+        }
     }
 
     /// Returns the end of the last visible interval, in milliseconds.
@@ -142,7 +146,7 @@ impl Sprite {
         }
         let _ = write!(out, " {rest}");
 
-        for child in &self.children {
+        for child in &self.children.sprites {
             child.write(&self.visible_ms, sheet, out);
         }
         self.close_groups(out);
@@ -161,7 +165,7 @@ impl Sprite {
         }
         let _ = write!(out, " {rest}");
 
-        for child in &self.children {
+        for child in &self.children.sprites {
             child.write_frame(at_ms, out);
         }
         self.close_groups(out);
@@ -211,10 +215,10 @@ impl Sprite {
         }
 
         for &(from, until) in &self.visible_ms {
-            let motion: Vec<(f64, String)> = self
-                .keyframes
+            let first = self.keyframes.partition_point(|(at_ms, _)| *at_ms < from);
+            let motion: Vec<(f64, String)> = self.keyframes[first..]
                 .iter()
-                .filter(|(at_ms, _)| is_moving && (from..=until).contains(at_ms))
+                .take_while(|(at_ms, _)| is_moving && *at_ms <= until)
                 .map(|(at_ms, keyframe)| (*at_ms, keyframe.declaration(fades)))
                 .collect();
             frames.push_interval(from, until, &motion);
@@ -280,4 +284,24 @@ impl Keyframe {
             Keyframe::DashOffset(offset) => format!("stroke-dashoffset:{}", Fixed(offset, 3)),
         }
     }
+}
+
+/// Iterates over the leaf elements of SVG markup, flattening groups.
+fn elements(markup: &str) -> impl Iterator<Item = &str> {
+    let mut rest = markup;
+    std::iter::from_fn(move || {
+        while let Some(group) = rest.strip_prefix("<g ").or(rest.strip_prefix("</g")) {
+            rest = group.split_once('>').map_or("", |(_, after)| after);
+        }
+        rest = rest.trim_start();
+
+        let end = if rest.starts_with("<text") {
+            "</text>"
+        } else {
+            "/>"
+        };
+        let (element, after) = rest.split_at(rest.find(end)? + end.len());
+        rest = after.trim_start();
+        Some(element)
+    })
 }

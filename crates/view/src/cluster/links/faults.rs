@@ -36,8 +36,9 @@ impl Faults {
         };
 
         let usual = &world.settings().link;
-        let latency_us = typical_us(link.settings.latency);
-        let is_slow = latency_us >= typical_us(usual.latency).saturating_mul(SLOW_FACTOR);
+        let latency = link.settings.latency;
+        let is_slow = latency != usual.latency
+            && typical_us(latency) >= typical_us(usual.latency).saturating_mul(SLOW_FACTOR);
         let loss_ppm = link.settings.loss_ppm;
         let is_lossy = loss_ppm > usual.loss_ppm || loss_ppm >= NOTABLE_LOSS_PPM;
         Faults {
@@ -45,7 +46,7 @@ impl Faults {
             is_clogged: link.clogged,
             is_flapping: link.flaps.is_some(),
             loss_ppm: if is_lossy { loss_ppm } else { 0 },
-            slow_us: if is_slow { latency_us } else { 0 },
+            slow_us: if is_slow { typical_us(latency) } else { 0 },
         }
     }
 }

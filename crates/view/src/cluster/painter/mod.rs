@@ -27,6 +27,7 @@ use super::timers::ElectionTimers;
 use super::window::LogWindow;
 use super::{Control, DisplayOptions, LogScroll, SvgPart, Viewport, annotations};
 use crate::mentions::Mentions;
+use crate::panels::members::effective_configuration;
 use crate::selection::Selection;
 use crate::timeline::Pacer;
 
@@ -313,8 +314,9 @@ impl Painter {
 
     fn add_participants(&mut self, cx: &Context<'_>) {
         let faults = active_faults(cx.world);
+        let configuration = effective_configuration(cx.world);
         for host in cx.world.hosts() {
-            self.add_server(cx, host, &Status::new(cx, host, &faults));
+            self.add_server(cx, host, &Status::new(cx, host, &faults, configuration));
         }
 
         for card in &cx.layout.cards {

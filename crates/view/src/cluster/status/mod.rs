@@ -13,7 +13,7 @@ use raftworks_sim::{Configuration, DiskState, Host, Role, ServerId, Term};
 use super::context::Context;
 use super::server::Badge;
 use crate::describe::{STEADY_PERMILLE, cell_text, one_way_cuts, role_name};
-use crate::panels::members::{MemberRole, effective_configuration, member_role};
+use crate::panels::members::{MemberRole, member_role};
 use crate::t;
 
 /// The facts about a server that the picture shows.
@@ -43,10 +43,16 @@ pub(super) struct JointRole {
 }
 
 impl Status {
-    pub(super) fn new(cx: &Context<'_>, host: &Host, faults: &[ActiveFault]) -> Status {
+    /// Describes `host`, given the `faults` and the `effective` configuration of the cluster.
+    pub(super) fn new(
+        cx: &Context<'_>,
+        host: &Host,
+        faults: &[ActiveFault],
+        effective: Option<&Configuration>,
+    ) -> Status {
         let id = host.id();
         let node = host.node();
-        let configuration = configuration_for(cx.world, host);
+        let configuration = leaders_configuration(cx.world, host).or(effective);
         let membership =
             configuration.map_or(MemberRole::Voter, |members| member_role(members, id));
 
@@ -105,9 +111,9 @@ impl Status {
     }
 }
 
-/// Returns the configuration that decides how `host` is drawn. Rival leaders can disagree about the
-/// members, so a running leader of the server's own term takes precedence.
-fn configuration_for<'a>(world: &'a ScenarioWorld, host: &Host) -> Option<&'a Configuration> {
+/// Returns the configuration of a running leader of the term of `host`, if that includes it. Rival
+/// leaders can disagree about the members, so this one decides how the server is drawn.
+fn leaders_configuration<'a>(world: &'a ScenarioWorld, host: &Host) -> Option<&'a Configuration> {
     world
         .hosts()
         .iter()
@@ -115,7 +121,6 @@ fn configuration_for<'a>(world: &'a ScenarioWorld, host: &Host) -> Option<&'a Co
         .filter(|leader| leader.node().term() == host.node().term())
         .map(|leader| leader.node().configuration())
         .find(|configuration| configuration.contains(host.id()))
-        .or_else(|| effective_configuration(world))
 }
 
 /// Joins the phrases that are not empty with commas.
