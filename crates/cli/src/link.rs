@@ -38,7 +38,7 @@ fn parse_base_url(url: &str) -> Result<String, String> {
 pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let (scenario, text) = input::scenario_with_text(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    let mut run = Run::new(Arc::new(scenario), seed);
+    let mut run = Run::new(Arc::new(scenario), seed).without_checkpoints();
 
     let end = run.end_with_captions();
     let at = resolve_position_option(&mut run, end, "at", &arguments.at)?;

@@ -161,7 +161,7 @@ impl RenderArguments {
 fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
     let (run, link_time) = arguments.played.open()?;
     // Only a run with an index remembers the entries that were overwritten.
-    let mut run = run.with_event_index();
+    let mut run = run.with_event_index().with_sparse_checkpoints();
 
     let end = run.end_with_captions().max(link_time.unwrap_or_default());
     let (from, until) = seek_range(&mut run, arguments, end, link_time)?;

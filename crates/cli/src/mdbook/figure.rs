@@ -67,7 +67,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     let seed = value(options, "seed")
         .map_or(Ok(scenario.seed), str::parse)
         .map_err(|_| "invalid seed: expected a non-negative integer")?;
-    let mut run = Run::new(Arc::clone(scenario), seed);
+    let mut run = Run::new(Arc::clone(scenario), seed).with_sparse_checkpoints();
 
     // Searching for a caption advances `run`, so the search for `end` continues from that of `start`.
     let mut resolve = |name| {
@@ -123,7 +123,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     }
 
     let fresh = Run::new(Arc::clone(scenario), seed).with_event_index();
-    children += &still(fresh, still_position, subject);
+    children += &still(fresh.with_sparse_checkpoints(), still_position, subject);
     Ok(format!("{html}>{children}</raft-playground>"))
 }
 

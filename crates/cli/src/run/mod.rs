@@ -149,10 +149,12 @@ fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
 
 fn play(
     arguments: &RunArguments,
-    mut run: Run,
+    run: Run,
     link_time: Option<Time>,
     harness: Option<&Harness>,
 ) -> Result<RunResult, String> {
+    let mut run = run.without_checkpoints();
+
     // The monitor borrows this filter, so it cannot create the filter itself.
     let past_rules = harness.map(|harness| harness.filter().past_rules());
     let monitor = harness

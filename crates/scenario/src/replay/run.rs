@@ -33,17 +33,12 @@ use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::{Action, Event};
 
 use super::captions::show_before_last_event;
+use super::checkpoints::Checkpoints;
 use super::event_index::EventIndex;
 use super::mark::mark_kinds;
 pub use super::mark::{MarkKind, RunMark};
 use crate::significant::Journal;
 use crate::{RunAction, RunCaption, Scenario, ScenarioWorld};
-
-/// Number of events between checkpoints of a small cluster. Replaying this many takes a few
-/// milliseconds.
-const CHECKPOINT_EVENTS: u64 = 2_000;
-/// Number of links that add [`CHECKPOINT_EVENTS`] to the checkpoint interval of a large cluster.
-const CHECKPOINT_LINKS: u64 = 200;
 
 /// A deterministic simulation with a playhead that can move forward and backward.
 #[derive(Clone, Debug)]
@@ -54,10 +49,7 @@ pub struct Run {
     actions: Vec<RunAction>,
     /// The user's captions, in order.
     pub(super) captions: Vec<RunCaption>,
-    /// The number of events between checkpoints.
-    checkpoint_events: u64,
-    /// Cluster states after 0, `checkpoint_events`, 2 × `checkpoint_events`, … events.
-    checkpoints: Vec<Arc<ScenarioWorld>>,
+    checkpoints: Checkpoints,
     /// Cluster state at the playhead.
     pub(super) world: ScenarioWorld,
     /// Cluster state at the frontier, saved when the playhead moves away from it. If this is
@@ -100,12 +92,11 @@ impl Run {
         world.record_downtime();
 
         Run {
-            checkpoint_events: checkpoint_interval(&scenario),
             captions: scenario.captions.clone(),
             scenario,
             seed,
             actions,
-            checkpoints: vec![Arc::new(world.clone())],
+            checkpoints: Checkpoints::new(&world),
             world,
             latest: None,
             frontier: 0,
@@ -132,7 +123,23 @@ impl Run {
         debug_assert_eq!(self.frontier, 0, "the index must start at the first event");
         self.event_index = Some(EventIndex::new(&self.world));
         self.world.record_significant_events();
-        self.checkpoints = vec![self.snapshot()];
+        self.checkpoints.replace_start(&self.world);
+        self
+    }
+
+    /// Saves memory in a run that rarely seeks far back, which then takes longer. Its
+    /// [histories](Run::histories) may lack operations.
+    #[must_use]
+    pub fn with_sparse_checkpoints(mut self) -> Run {
+        self.checkpoints.make_sparse();
+        self
+    }
+
+    /// Saves memory and time in a run that only moves forward. Seeking back replays it from its
+    /// start, and its [histories](Run::histories) may lack operations.
+    #[must_use]
+    pub fn without_checkpoints(mut self) -> Run {
+        self.checkpoints.disable();
         self
     }
 
@@ -253,6 +260,7 @@ impl Run {
         if self.world.events() > self.frontier {
             self.advance_frontier(violations, caption);
         }
+        self.checkpoints.observe(&self.world);
         self.world.last_event()
     }
 
@@ -273,17 +281,6 @@ impl Run {
         if let Some(index) = &mut self.event_index {
             index.observe(&self.world, violations_before);
         }
-
-        if self.frontier.is_multiple_of(self.checkpoint_events) {
-            self.checkpoints.push(self.snapshot());
-        }
-    }
-
-    /// Copies the state at the playhead, without the user's caption, which may yet be edited.
-    fn snapshot(&self) -> Arc<ScenarioWorld> {
-        let mut world = self.world.clone();
-        world.user_caption = None;
-        Arc::new(world)
     }
 
     /// Steps over the next event and returns it, unless it is due after `deadline`.
@@ -311,11 +308,11 @@ impl Run {
     /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
     /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
-        let index = self.checkpoint_index(moment);
+        let checkpoint = self.checkpoint(moment);
         // Events cannot be undone, so going back needs a checkpoint. Going forward uses one only as
         // a shortcut.
-        if moment < self.moment() || self.is_checkpoint_ahead(index) {
-            self.restore_checkpoint(index);
+        if moment < self.moment() || checkpoint.events() > self.moment() {
+            self.restore_checkpoint(moment);
         }
 
         while self.moment() < moment {
@@ -328,26 +325,19 @@ impl Run {
 
     /// Moves the playhead to just after the last event at or before `time`.
     pub fn seek_time(&mut self, time: Time) {
-        let reached = self
-            .checkpoints
-            .partition_point(|world| world.now() <= time);
-        let index = reached.saturating_sub(1);
-        if time < self.world.now() || self.is_checkpoint_ahead(index) {
-            self.restore_checkpoint(index);
+        let moment = self.checkpoints.at_time(time).events();
+        if time < self.world.now() || moment > self.moment() {
+            self.restore_checkpoint(moment);
         }
 
         while self.next_event_by(time).is_some() {}
         self.show_captions_at(time);
     }
 
-    fn is_checkpoint_ahead(&self, index: usize) -> bool {
-        index as u64 * self.checkpoint_events > self.moment()
-    }
-
-    /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
-    fn restore_checkpoint(&mut self, index: usize) {
-        let checkpoint = ScenarioWorld::clone(&self.checkpoints[index]);
-        debug_assert_eq!(checkpoint.events(), index as u64 * self.checkpoint_events);
+    /// Restores the last checkpoint at or before `moment`. Saves the current state first if it is
+    /// the frontier.
+    fn restore_checkpoint(&mut self, moment: u64) {
+        let checkpoint = self.checkpoint(moment).clone();
         let mut previous = std::mem::replace(&mut self.world, checkpoint);
         if previous.events() == self.frontier {
             previous.user_caption = None;
@@ -395,8 +385,7 @@ impl Run {
     fn truncate_at_playhead(&mut self) {
         let moment = self.moment();
         self.actions.retain(|action| action.number < moment);
-        self.checkpoints
-            .truncate((moment / self.checkpoint_events) as usize + 1);
+        self.checkpoints.truncate(moment);
 
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
@@ -448,12 +437,7 @@ impl Run {
 
     /// Returns the last checkpoint at or before `moment`.
     pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
-        &self.checkpoints[self.checkpoint_index(moment)]
-    }
-
-    fn checkpoint_index(&self, moment: u64) -> usize {
-        let last = self.checkpoints.len() - 1;
-        last.min((moment / self.checkpoint_events) as usize)
+        self.checkpoints.at_moment(moment)
     }
 
     fn next_action(&self) -> Option<&RunAction> {
@@ -495,14 +479,6 @@ impl Run {
             });
         }
     }
-}
-
-/// Returns the number of events between checkpoints. A checkpoint copies every link, so its size
-/// grows with the square of the cluster's.
-fn checkpoint_interval(scenario: &Scenario) -> u64 {
-    let endpoints = scenario.cluster.servers + scenario.cluster.clients.len() as u64;
-    let links = endpoints * endpoints;
-    CHECKPOINT_EVENTS * (links / CHECKPOINT_LINKS).max(1)
 }
 
 /// A cursor for replaying the simulated part of a run without moving its playhead.

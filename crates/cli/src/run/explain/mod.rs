@@ -191,7 +191,9 @@ fn causes_of_first_violation(run: &Run) -> Option<Causes> {
     }
 
     let scenario = Arc::clone(run.scenario());
-    let mut replay = Run::replay(scenario, run.seed(), run.actions().to_vec()).with_event_index();
+    let mut replay = Run::replay(scenario, run.seed(), run.actions().to_vec())
+        .with_event_index()
+        .with_sparse_checkpoints();
     replay.seek(run.moment());
     let counterexample = find_counterexample(&replay)?;
 

@@ -117,8 +117,9 @@ impl Sequence {
         }
 
         let actions = run.actions().to_vec();
-        let mut replay =
-            Run::replay(Arc::clone(run.scenario()), run.seed(), actions).with_event_index();
+        let mut replay = Run::replay(Arc::clone(run.scenario()), run.seed(), actions)
+            .with_event_index()
+            .with_sparse_checkpoints();
         replay.seek_time(Time(until.0 + LOOKAHEAD_US));
 
         let width = viewport.width - LANE_NAMES_WIDTH;
