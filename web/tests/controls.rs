@@ -225,6 +225,19 @@ async fn settings_are_chosen_or_typed() {
 }
 
 #[wasm_bindgen_test]
+async fn a_line_that_starts_with_a_capital_acts() {
+    let page = cluster("").await;
+    page.press("/").await;
+    assert_eq!(page.count("[data-part=find] [autocapitalize=off]"), 1);
+
+    page.fill("Search commands and answers", "Loss 5%").await;
+    assert!(page.text("#found-0").starts_with("Loss 5%"));
+    page.press("Enter").await;
+    page.advance(100).await;
+    assert!(page.history().iter().any(|line| line.contains("5%")));
+}
+
+#[wasm_bindgen_test]
 async fn membership_changes_by_joint_consensus() {
     let page = cluster("members 1 2 3\noption catch-up off").await;
     type_line(&page, "change membership").await;

@@ -6,11 +6,8 @@
 use std::ops::RangeInclusive;
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
-use raftworks_scenario::{Expected, ParseError, SyntaxElement};
+use raftworks_scenario::{Expected, ParseError, SyntaxElement, lines};
 use raftworks_view::markup::escape;
-
-/// The mark with which some editors start a UTF-8 file.
-pub(crate) const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// An error at a position in a file or in a command-line argument.
 pub(crate) struct Diagnostic<'a> {
@@ -64,8 +61,7 @@ pub(crate) fn excerpt(
 ) -> Option<String> {
     let first = *lines.start() as usize;
     let count = (*lines.end() as usize + 1).checked_sub(first)?;
-    let source = text
-        .lines()
+    let source = raftworks_scenario::lines(text)
         .skip(first.checked_sub(1)?)
         .take(count)
         .map(|line| line.chars().map(printable).collect())
@@ -83,7 +79,6 @@ pub(crate) fn excerpt(
 
 /// Formats a syntax error in `text`, which came from the file or option `origin`.
 pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> String {
-    let text = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let line = error.line as usize;
     let found = error.found.as_deref();
     let expected = match &error.expected {
@@ -93,7 +88,8 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
 
     // Call the word "unknown" only if it looks like a typo. Without a suggestion, it may be a valid
     // word in the wrong place.
-    let noun = if error.suggestion.is_some() {
+    let mistake = error.mistake();
+    let noun = if error.suggestion.is_some() && mistake.is_none() {
         noun(&error.expected)
     } else {
         None
@@ -105,23 +101,31 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
         (None, _) => "unexpected end of line".to_owned(),
     };
 
-    // A suggestion takes the help line. What was expected then moves next to the marker, unless
-    // the title already names it.
-    let suggestion = error
-        .suggestion
-        .as_ref()
-        .map(|word| format!("did you mean \"{word}\"?"));
+    // A mistake or a suggestion takes the help line. What was expected then moves next to the
+    // marker, unless the title already names it.
+    let suggestion = match (mistake, &error.suggestion) {
+        (Some(mistake), _) => Some(mistake.to_string()),
+        (None, Some(word)) => Some(format!("did you mean \"{word}\"?")),
+        (None, None) => None,
+    };
     Diagnostic {
         title: &title,
         origin,
         line,
-        source: text.lines().nth(line.saturating_sub(1)).unwrap_or_default(),
+        source: lines(text).nth(line.saturating_sub(1)).unwrap_or_default(),
         offset: (error.column as usize).saturating_sub(1),
         length: found.map_or(0, |found| found.chars().count()),
         label: (suggestion.is_some() && noun.is_none()).then_some(&expected),
         help: Some(suggestion.as_ref().unwrap_or(&expected)),
     }
     .render()
+}
+
+/// Prints the warnings about the valid scenario `text`, which came from `origin`.
+pub(crate) fn warn_about_slips(origin: &str, text: &str) {
+    for warning in raftworks_scenario::warnings(text) {
+        crate::output::warning(&format!("{origin}, {warning}"));
+    }
 }
 
 /// Appends a `help:` line to an error that has no source position.

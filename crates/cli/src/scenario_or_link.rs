@@ -11,7 +11,7 @@ use raftworks_sim::Time;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError};
 
-use crate::diagnostic::{Diagnostic, parse_error, with_help};
+use crate::diagnostic::{Diagnostic, parse_error, warn_about_slips, with_help};
 use crate::input;
 use crate::output::warning;
 
@@ -63,7 +63,9 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
 
     let explain = |error| link_error(url, fragment, &error);
     let link = share_link::decode(fragment).map_err(explain)?;
-    let run = link.run().map_err(explain)?;
+    let mut run = link.unplayed_run().map_err(explain)?.without_checkpoints();
+    run.seek(link.moment);
+    warn_about_slips("--link (scenario)", link.source.text());
     if let Some(engine) = link.mismatched_version(&run) {
         warning(&format!(
             "this link was made with Raftworks {engine}, and the replay differs from the original run"

@@ -36,5 +36,6 @@ mod regions;
 mod render;
 mod run;
 mod shrink;
+mod spellings;
 mod stages;
 mod verdicts;

@@ -6,7 +6,8 @@
 use raftworks_sim::notation::SELECTORS;
 
 use super::lexer::{Token, TokenCursor};
-use super::syntax::{completions_after, lines};
+use super::lines::lines;
+use super::syntax::completions_after;
 
 /// Completion candidates for the word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -20,7 +21,7 @@ pub struct Completion {
 
 /// Returns completions for the last word of `text`, which must end at the cursor.
 pub fn complete(text: &str) -> Completion {
-    let line = text.rsplit('\n').next().unwrap_or_default();
+    let line = text.rsplit(['\n', '\r']).next().unwrap_or_default();
     let in_word = |c: char| c.is_ascii_alphanumeric() || c == '-';
     let before = line.trim_end_matches(in_word);
     let prefix = &line[before.len()..];
@@ -56,7 +57,7 @@ fn defined_name(text: &str) -> Option<String> {
     let line = TokenCursor::new(1, text).ok()?;
     let after_as = line
         .tokens()
-        .skip_while(|token| **token != Token::Word("as"))
+        .skip_while(|token| !matches!(token, Token::Word(word) if word.eq_ignore_ascii_case("as")))
         .nth(1);
     match after_as {
         Some(Token::Word(name)) => Some((*name).to_owned()),

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::expected_input::Expected;
+use super::mistake::Mistake;
 
 const MAX_QUOTED_CHARS: usize = 40;
 /// The longest prefix of a word that is compared with the keywords. Computing the edit distance
@@ -36,12 +37,20 @@ impl ParseError {
             Some(found) => format!("\u{201c}{found}\u{201d}"),
             None => "the end of the line".to_owned(),
         };
+        if let Some(mistake) = self.mistake() {
+            return format!("expected {expected}, found {found}; {mistake}");
+        }
         match &self.suggestion {
             Some(word) => {
                 format!("expected {expected}, found {found}; did you mean \u{201c}{word}\u{201d}?")
             }
             None => format!("expected {expected}, found {found}"),
         }
+    }
+
+    /// Returns the likely cause of the error. It explains more than the suggestion does.
+    pub fn mistake(&self) -> Option<Mistake> {
+        Mistake::in_token(self.found.as_deref()?, &self.expected)
     }
 }
 
@@ -83,12 +92,13 @@ const SYNONYMS: [(&str, &str); 12] = [
 /// a third of it or less differs.
 pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     for (synonym, keyword) in SYNONYMS {
-        if synonym == found && words.contains(&keyword) {
+        if synonym.eq_ignore_ascii_case(found) && words.contains(&keyword) {
             return Some(keyword.to_owned());
         }
     }
 
-    let prefix: String = found.chars().take(MAX_COMPARED_CHARS).collect();
+    let mut prefix: String = found.chars().take(MAX_COMPARED_CHARS).collect();
+    prefix.make_ascii_lowercase();
     // Break ties in favor of the word with the most similar length.
     let rank = |word: &str| {
         (

@@ -51,6 +51,7 @@ syntax_elements! {
     // Servers and clients.
     Servers: "servers: a number, a word such as leader or majority, or a name",
     NamedServers: "servers: a number, a word such as leader or majority, or a name defined in this scenario",
+    UnambiguousServer: "a server's number, because this scenario also defines the word as a name",
     NewName: "a new name: lowercase letters, digits and hyphens, and not a keyword",
     AnotherGroup: "\u{201c}|\u{201d} and another group",
     Direction: "\u{201c}->\u{201d} or \u{201c}<->\u{201d}",

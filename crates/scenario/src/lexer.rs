@@ -4,6 +4,9 @@
 //! The cursor also collects references to names, servers and times. These are validated after all
 //! lines have been parsed.
 //!
+//! Keywords match in any letter case. The parser marks each word that is something else with its
+//! [`Role`], so that the formatter knows how to spell it.
+//!
 //! For autocompletion, the methods that try a keyword record it as a candidate if the line has
 //! ended. Parsing a partial line thus collects the keywords that could come next.
 
@@ -23,6 +26,40 @@ pub(super) enum Token<'a> {
     Symbol(&'static str),
 }
 
+/// The part that a word plays in its line, which is known once the parser has consumed it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Role {
+    /// A keyword, a name or a number.
+    Plain,
+    /// A server ID, such as `3` or `S3`.
+    Server,
+    /// A time or a range of times. The word includes any spaces within it.
+    Time,
+    /// A key or a value.
+    Data,
+    /// A property, which has several names.
+    Property,
+}
+
+/// A token at its position in a line.
+#[derive(Clone, Debug)]
+pub(super) struct Lexeme<'a> {
+    pub(super) token: Token<'a>,
+    pub(super) role: Role,
+    pub(super) column: u32,
+    /// The line from this token on.
+    rest: &'a str,
+}
+
+/// The names that keep a word such as `s3` from meaning a server.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Names<'a> {
+    /// The names that the scenario defines.
+    pub(super) defined: &'a [&'a str],
+    /// Whether any name is valid, as in a saved action.
+    pub(super) is_open: bool,
+}
+
 /// All symbols, longest first.
 const SYMBOLS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 
@@ -31,8 +68,8 @@ const SYMBOLS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 pub(super) struct TokenCursor<'a> {
     /// The line number, starting at 1.
     number: u32,
-    /// The tokens, each with the column at which it starts.
-    tokens: Vec<(u32, Token<'a>)>,
+    tokens: Vec<Lexeme<'a>>,
+    pub(super) names: Names<'a>,
     /// The index of the next token to consume.
     next: usize,
     /// The column after the last token.
@@ -49,6 +86,7 @@ impl<'a> TokenCursor<'a> {
         let mut line = TokenCursor {
             number,
             tokens: Vec::new(),
+            names: Names::default(),
             next: 0,
             end: 1,
             references: Vec::new(),
@@ -74,7 +112,12 @@ impl<'a> TokenCursor<'a> {
             } else {
                 symbol_or_word(rest)
             };
-            line.tokens.push((column, token));
+            line.tokens.push(Lexeme {
+                token,
+                role: Role::Plain,
+                column,
+                rest,
+            });
 
             // Columns count characters, not bytes.
             column += rest[..len].chars().count() as u32;
@@ -88,34 +131,50 @@ impl<'a> TokenCursor<'a> {
         self.number
     }
 
-    /// Returns the first token of the line if it is a word.
-    pub(super) fn first_word(&self) -> Option<&'a str> {
-        match self.tokens.first() {
-            Some((_, Token::Word(word))) => Some(word),
-            _ => None,
-        }
-    }
-
     pub(super) fn is_at_end(&self) -> bool {
         self.next >= self.tokens.len()
     }
 
     pub(super) fn peek(&self) -> Option<&Token<'a>> {
-        self.tokens.get(self.next).map(|(_, token)| token)
+        self.tokens.get(self.next).map(|lexeme| &lexeme.token)
     }
 
     pub(super) fn peek_second(&self) -> Option<&Token<'a>> {
-        self.tokens.get(self.next + 1).map(|(_, token)| token)
+        self.tokens.get(self.next + 1).map(|lexeme| &lexeme.token)
+    }
+
+    /// Returns whether the next token is `keyword`.
+    pub(super) fn is_at(&self, keyword: &str) -> bool {
+        self.has_ahead(0, keyword)
+    }
+
+    /// Returns whether `keyword` comes `offset` tokens after the next one.
+    pub(super) fn has_ahead(&self, offset: usize, keyword: &str) -> bool {
+        self.peek_word_ahead(offset)
+            .is_some_and(|word| word.eq_ignore_ascii_case(keyword))
+    }
+
+    /// Returns the token that comes `offset` tokens after the next one, if it is a word.
+    pub(super) fn peek_word_ahead(&self, offset: usize) -> Option<&'a str> {
+        self.word_at(self.next + offset)
+    }
+
+    fn word_at(&self, index: usize) -> Option<&'a str> {
+        match self.tokens.get(index)?.token {
+            Token::Word(word) => Some(word),
+            _ => None,
+        }
     }
 
     /// Records the most recently consumed word as a reference, for later validation.
     pub(super) fn record_reference(&mut self, kind: ReferenceKind) {
-        let before = self.next.checked_sub(1);
-        if let Some((column, Token::Word(word))) = before.and_then(|at| self.tokens.get(at)) {
+        if let Some(before) = self.next.checked_sub(1)
+            && let Some(word) = self.word_at(before)
+        {
             self.references.push(Reference {
                 line: self.number,
-                column: *column,
-                found: (*word).to_owned(),
+                column: self.tokens[before].column,
+                found: word.to_owned(),
                 kind,
             });
         }
@@ -123,7 +182,11 @@ impl<'a> TokenCursor<'a> {
 
     /// Iterates over all tokens, regardless of the cursor position.
     pub(super) fn tokens(&self) -> impl Iterator<Item = &Token<'a>> {
-        self.tokens.iter().map(|(_, token)| token)
+        self.tokens.iter().map(|lexeme| &lexeme.token)
+    }
+
+    pub(super) fn lexemes(&self) -> &[Lexeme<'a>] {
+        &self.tokens
     }
 
     /// Returns the trailing comment, including its `#`.
@@ -152,20 +215,32 @@ impl<'a> TokenCursor<'a> {
 
     /// Returns the next token if it is a word, without consuming it.
     pub(super) fn peek_word(&self) -> Option<&'a str> {
-        match self.peek() {
-            Some(Token::Word(word)) => Some(*word),
-            _ => None,
+        self.word_at(self.next)
+    }
+
+    /// Returns the next word in lowercase, or an empty string if no word is next.
+    pub(super) fn peek_keyword(&self) -> Cow<'a, str> {
+        let word = self.peek_word().unwrap_or_default();
+        if word.bytes().any(|byte| byte.is_ascii_uppercase()) {
+            return Cow::Owned(word.to_ascii_lowercase());
         }
+        Cow::Borrowed(word)
     }
 
     pub(super) fn skip(&mut self) {
         self.next += 1;
     }
 
+    /// Consumes the next token, which plays `role`.
+    pub(super) fn consume_as(&mut self, role: Role) {
+        self.tokens[self.next].role = role;
+        self.skip();
+    }
+
     /// Consumes the next token if it is `word`, and returns whether it was.
     pub(super) fn take_word(&mut self, word: &'static str) -> bool {
         self.suggest([word]);
-        let matched = self.peek_word() == Some(word);
+        let matched = self.is_at(word);
         if matched {
             self.skip();
         }
@@ -208,6 +283,25 @@ impl<'a> TokenCursor<'a> {
         Ok(value)
     }
 
+    /// Returns the source text of the next `count` tokens, if the last of them is a word.
+    pub(super) fn peek_words(&self, count: usize) -> Option<&'a str> {
+        let last = self.next + count - 1;
+        let word = self.word_at(last)?;
+        let rest = self.tokens[self.next].rest;
+        Some(&rest[..rest.len() - self.tokens[last].rest.len() + word.len()])
+    }
+
+    /// Turns the text of [`Self::peek_words`] into a single word, without consuming it.
+    pub(super) fn join_words(&mut self, count: usize) {
+        let Some(text) = self.peek_words(count) else {
+            return;
+        };
+        self.tokens[self.next].token = Token::Word(text);
+        for _ in 1..count {
+            self.tokens.remove(self.next + 1);
+        }
+    }
+
     /// Consumes a quoted string, or fails with `expected`.
     pub(super) fn require_text(
         &mut self,
@@ -226,8 +320,7 @@ impl<'a> TokenCursor<'a> {
     /// Consumes one of the keywords in `words`, if present, and returns its value.
     pub(super) fn take_one_of<T: Copy>(&mut self, words: &[(&'static str, T)]) -> Option<T> {
         self.suggest(words.iter().map(|&(word, _)| word));
-        let next = self.peek_word()?;
-        let (_, value) = words.iter().find(|(word, _)| *word == next)?;
+        let (_, value) = words.iter().find(|(word, _)| self.is_at(word))?;
         self.skip();
         Some(*value)
     }
@@ -238,8 +331,7 @@ impl<'a> TokenCursor<'a> {
         expected: SyntaxElement,
         words: &[(&'static str, T)],
     ) -> Result<T, ParseError> {
-        let found = self.peek_word().unwrap_or_default();
-        if let Some(&(_, value)) = words.iter().find(|(word, _)| *word == found) {
+        if let Some(&(_, value)) = words.iter().find(|(word, _)| self.is_at(word)) {
             self.skip();
             return Ok(value);
         }
@@ -265,8 +357,8 @@ impl<'a> TokenCursor<'a> {
         let found = self.tokens.get(self.next);
         ParseError {
             line: self.number,
-            column: found.map_or(self.end, |&(column, _)| column),
-            found: found.map(|(_, token)| match token {
+            column: found.map_or(self.end, |lexeme| lexeme.column),
+            found: found.map(|lexeme| match &lexeme.token {
                 Token::Word(word) => shorten(word),
                 Token::Text(text) => shorten(text),
                 Token::Symbol(symbol) => (*symbol).to_owned(),

@@ -10,9 +10,10 @@
 //!
 //! - `syntax_tree`: the types that represent a parsed scenario.
 //! - `picture`: how the cluster is drawn.
-//! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
+//! - `lines`, `lexer`, `keywords` and `syntax`: lines, tokens, keyword tables, and the parser and printer.
 //! - `validate` and `impossible_log`: checks across lines.
-//! - `error` and `expected_input`: parse errors.
+//! - `error`, `expected_input` and `mistake`: parse errors and their causes.
+//! - `warning`: valid text that is probably a slip.
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `trigger`, `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
@@ -49,6 +50,8 @@ mod format;
 mod impossible_log;
 mod keywords;
 mod lexer;
+mod lines;
+mod mistake;
 mod picture;
 pub mod recording;
 pub mod replay;
@@ -60,6 +63,7 @@ mod syntax;
 mod syntax_tree;
 mod trigger;
 mod validate;
+mod warning;
 
 pub use completion::{Completion, complete};
 pub use error::ParseError;
@@ -68,9 +72,11 @@ pub use expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
-pub use format::format;
+pub use format::{format, respell};
 pub use impossible_log::ImpossibleLog;
 pub use keywords::CLIENT_CLAUSES;
+pub use lines::lines;
+pub use mistake::Mistake;
 pub use picture::Details;
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
@@ -82,11 +88,12 @@ pub use scheduler::UpcomingStep;
 pub use script::{Caption, Invitation, Script};
 pub use significant::{DataLoss, JoinStage, RequestStage, SignificantEvent};
 pub use syntax::{
-    MAX_TEXT_BYTES, MAX_TEXT_CHARS, is_saved_action, parse_action, parse_actions, parse_run_action,
-    parse_run_caption, parse_time,
+    MAX_TEXT_BYTES, MAX_TEXT_CHARS, is_saved_action, is_time_unit, parse_action, parse_run_action,
+    parse_run_caption, parse_server, parse_time, parse_time_range,
 };
 pub use syntax_tree::{
     Bet, CaptionTopic, Challenge, Condition, CountBound, Directive, Expectation, Goal,
     GoalCondition, MoveKind, QuizQuestion, RunAction, RunCaption, Scenario, ScenarioStep, Schedule,
     ServerScope, Setback, SetbackKind, SolutionStep, TimeConstraint, Trigger, TriggerKind,
 };
+pub use warning::{Warning, warnings};

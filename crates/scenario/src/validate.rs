@@ -87,7 +87,8 @@ pub(super) fn validate(
 
     references.iter().filter_map(move |reference| {
         let required = reference.kind.required_settings();
-        if required.iter().any(|keyword| unparsed.contains(keyword)) {
+        let is_required = |word: &&str| required.iter().any(|key| key.eq_ignore_ascii_case(word));
+        if unparsed.iter().any(is_required) {
             return None;
         }
 

@@ -18,3 +18,4 @@ mod interactive_steps;
 mod language;
 mod language_roundtrip;
 mod scenarios;
+mod spellings;

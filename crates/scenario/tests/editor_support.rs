@@ -52,6 +52,7 @@ fn formatting_normalizes_layout_and_preserves_content() {
     for (input, formatted) in [
         ("", ""),
         ("\u{feff}\n\n# a\n\n\n\n  #b  \r\n", "# a\n\n#b\n"),
+        ("#a\r\n\r\n\r\n#b", "#a\r\n\r\n#b\r\n"),
         (
             "at   1.5s\tcrash server  3# why",
             "at 1.5s crash server 3  # why\n",

@@ -159,7 +159,9 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
         for picker in pickers(world, selection) {
             offered.extend(picker.choices.into_iter().map(|choice| choice.actions));
         }
-        offered.extend(example_line(world, selection).map(|line| parse_line(&line).unwrap()));
+        offered.extend(
+            example_line(world, selection).map(|line| parse_line(&line, world.scenario()).unwrap()),
+        );
     }
 
     for line in [
@@ -169,7 +171,7 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
         "unclog 1 -> 2",
         "duplicate 10%",
     ] {
-        let actions = parse_line(line).unwrap();
+        let actions = parse_line(line, world.scenario()).unwrap();
         if refusal(world, &actions).is_none() {
             offered.push(actions);
         }
@@ -237,7 +239,8 @@ fn each_stage_offers_only_its_own_actions() {
         let mut page = Page::open(stage, stage.solution());
         page.play(60);
         page.act("crash 5");
-        assert!(refusal(page.run().world(), &parse_line("pause 5").unwrap()).is_some());
+        let pause = parse_action("pause 5").unwrap();
+        assert!(refusal(page.run().world(), &[pause]).is_some());
 
         let offered = offered_actions(page.run()).concat();
         let verb = |action: &Action| action.to_string().split(' ').next().unwrap().to_owned();

@@ -74,6 +74,8 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     aria-activedescendant={active_id}
                     placeholder={t!("palette-hint")}
                     autocomplete="off"
+                    autocapitalize="off"
+                    autocorrect="off"
                     spellcheck="false"
                     {onfocus}
                     {oninput}

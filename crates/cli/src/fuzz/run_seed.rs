@@ -26,7 +26,7 @@ pub(crate) struct SourceArguments {
     #[arg(long = "disable-rule", value_name = "RULE", value_parser = parse_rule, conflicts_with = "command")]
     rules_off: Vec<Rule>,
     /// Message protection to use between servers
-    #[arg(long, value_name = "KIND", value_parser = input::protection(), conflicts_with = "command")]
+    #[arg(long, value_name = "KIND", value_parser = input::protection(), ignore_case = true, conflicts_with = "command")]
     protection: Option<Protection>,
     /// Report violations of this property only, e.g. election-safety
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
@@ -43,7 +43,7 @@ enum ProfileName {
 }
 
 fn parse_rule(name: &str) -> Result<Rule, String> {
-    Rule::find(name).ok_or_else(|| {
+    Rule::find(&name.to_ascii_lowercase()).ok_or_else(|| {
         let all = Rule::all();
         let names: Vec<&str> = all.iter().map(|rule| rule.name()).collect();
         format!("expected one of: {}", names.join(", "))

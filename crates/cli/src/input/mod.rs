@@ -13,7 +13,7 @@ use raftworks_sim::{PROTECTIONS, Protection};
 pub(crate) use text_file::{STANDARD_INPUT, TextFile, name};
 
 use crate::built_in;
-use crate::diagnostic::{self, with_help};
+use crate::diagnostic::{self, warn_about_slips, with_help};
 
 /// The name of Python in the commands that we suggest. Windows often has no `python3`.
 pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
@@ -34,7 +34,10 @@ pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), Stri
 
     let text = file_or_built_in(path)?;
     match Scenario::parse(&text) {
-        Ok(scenario) => Ok((scenario, text)),
+        Ok(scenario) => {
+            warn_about_slips(&name(path), &text);
+            Ok((scenario, text))
+        }
         Err(error) => Err(format_parse_error(path, &text, &error)),
     }
 }
@@ -84,8 +87,7 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
         ));
     }
 
-    let has_only_comments = text
-        .split(['\r', '\n'])
+    let has_only_comments = raftworks_scenario::lines(&text)
         .map(str::trim)
         .all(|line| line.is_empty() || line.starts_with('#'));
     if has_only_comments {
@@ -102,7 +104,7 @@ pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
     PossibleValuesParser::new(PROTECTIONS.map(Protection::name)).map(|name| {
         PROTECTIONS
             .into_iter()
-            .find(|protection| protection.name() == name)
+            .find(|protection| protection.name().eq_ignore_ascii_case(&name))
             .expect("clap accepts only the listed names")
     })
 }

@@ -42,4 +42,6 @@ expected-range = expected a range, such as 150ms..300ms
 expected-choice = expected one of { $choices }
 expected-shorter-heartbeat = expected less than the shortest election timeout
 expected-fewer-values = expected at most { $max } values
+expected-commas = expected commas between the values
+expected-with-mistake = { $expected }; { $mistake }
 listed-twice = server { $id } is listed twice

@@ -5,7 +5,9 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{CLIENT_CLAUSES, Expected, ParseError, Scenario};
+use raftworks_scenario::{
+    CLIENT_CLAUSES, Expected, ParseError, Scenario, is_time_unit, lines, respell,
+};
 
 /// A scenario with some settings overridden.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,7 +40,7 @@ impl ScenarioVariant {
         pattern: &str,
         overrides: &str,
     ) -> Result<ScenarioVariant, OverrideError> {
-        let mut lines: Vec<&str> = text.lines().collect();
+        let mut lines: Vec<&str> = lines(text).collect();
         for client in pattern.split([';', '\n']).filter(|line| is_client(line)) {
             if let Some(index) = most_similar_client(&lines, client) {
                 lines[index] = "";
@@ -61,7 +63,7 @@ impl ScenarioVariant {
 pub fn sets_seed(overrides: &str) -> bool {
     overrides
         .split([';', '\n'])
-        .any(|line| first_word(line) == Some("seed"))
+        .any(|line| starts_with_keyword(line, "seed"))
 }
 
 /// Parses `lines` followed by `overrides`. If an override repeats a statement that may occur only
@@ -84,17 +86,19 @@ fn overridden_line(lines: &[&str], combined: &str) -> Option<usize> {
         };
         lines
             .iter()
-            .position(|line| first_word(line) == Some(keyword))
+            .position(|line| starts_with_keyword(line, keyword))
     })
 }
 
 /// Returns the index of the first client that shares the most parameters, such as `near 2`.
 fn most_similar_client(lines: &[&str], client: &str) -> Option<usize> {
+    let client = respell(client);
     let wanted: Vec<&str> = client.split_whitespace().skip(1).collect();
     (0..lines.len())
         .filter(|index| is_client(lines[*index]))
         .min_by_key(|index| {
-            let words: Vec<&str> = lines[*index].split_whitespace().collect();
+            let line = respell(lines[*index]);
+            let words: Vec<&str> = line.split_whitespace().collect();
             wanted
                 .windows(2)
                 .filter(|pair| !words.windows(2).any(|other| other == *pair))
@@ -104,7 +108,9 @@ fn most_similar_client(lines: &[&str], client: &str) -> Option<usize> {
 
 /// Returns the line `client`, completed with the parameters of `original` that it leaves open.
 fn inherit_parameters(client: &str, original: &str) -> String {
-    let mut parameters = client_parameters(client);
+    let client = respell(client);
+    let original = respell(original);
+    let mut parameters = client_parameters(&client);
     let mut replaced: Vec<&str> = parameters.iter().map(|words| words[0]).collect();
 
     // A client either waits for each response (`pause`) or sends at a given rate (`every`, limited
@@ -115,7 +121,7 @@ fn inherit_parameters(client: &str, original: &str) -> String {
         replaced.push("pause");
     }
 
-    let inherited = client_parameters(original)
+    let inherited = client_parameters(&original)
         .into_iter()
         .filter(|words| !replaced.contains(&words[0]));
     parameters.extend(inherited);
@@ -125,10 +131,9 @@ fn inherit_parameters(client: &str, original: &str) -> String {
     format!("client {}", parameters.concat().join(" "))
 }
 
-/// Splits a `client` line into the words of each parameter.
+/// Splits a `client` line in the standard spelling into the words of each parameter.
 fn client_parameters(line: &str) -> Vec<Vec<&str>> {
-    let code = line.split('#').next().unwrap_or_default();
-    let words: Vec<&str> = code.split_whitespace().skip(1).collect();
+    let words: Vec<&str> = line.split_whitespace().skip(1).collect();
     words
         .chunk_by(|_, next| !CLIENT_CLAUSES.contains(next))
         .map(<[_]>::to_vec)
@@ -136,11 +141,12 @@ fn client_parameters(line: &str) -> Vec<Vec<&str>> {
 }
 
 fn is_client(line: &str) -> bool {
-    first_word(line) == Some("client")
+    starts_with_keyword(line, "client")
 }
 
-fn first_word(line: &str) -> Option<&str> {
-    line.split_whitespace().next()
+fn starts_with_keyword(line: &str, keyword: &str) -> bool {
+    let first = line.split_whitespace().next().unwrap_or_default();
+    first.eq_ignore_ascii_case(keyword)
 }
 
 /// A setting with several values: a scenario line in which one word is a comma-separated list,
@@ -156,6 +162,7 @@ pub struct SweepParameter {
 impl SweepParameter {
     /// Parses a line. Returns `None` unless it has exactly one list, with no empty item.
     pub fn parse(line: &str) -> Option<SweepParameter> {
+        let line = join_list(line);
         let mut lists = line.split_whitespace().filter(|word| word.contains(','));
         let (Some(list), None) = (lists.next(), lists.next()) else {
             return None;
@@ -197,7 +204,7 @@ impl SweepParameter {
         // All variants must replace the same client. A value could make another client the most
         // similar one, so the client is chosen by the swept line without its list.
         let name = self.name();
-        let lines: Vec<&str> = text.lines().collect();
+        let lines: Vec<&str> = lines(text).collect();
         let pattern = name.split(';').find(|statement| is_client(statement));
         let original = pattern.and_then(|pattern| most_similar_client(&lines, pattern));
 
@@ -219,6 +226,20 @@ impl SweepParameter {
         }
         Ok(variants)
     }
+}
+
+/// Removes the spaces within a list, as in `latency 1 ms, 5 ms`.
+fn join_list(line: &str) -> String {
+    let mut joined = String::new();
+    for word in line.split_whitespace() {
+        let unit = word.split(',').next().unwrap_or_default();
+        let ends_time = is_time_unit(unit) && joined.ends_with(|c: char| c.is_ascii_digit());
+        if !joined.is_empty() && !joined.ends_with(',') && !ends_time {
+            joined.push(' ');
+        }
+        joined.push_str(word);
+    }
+    joined
 }
 
 #[cfg(test)]
@@ -281,6 +302,30 @@ mod tests {
             let expected = Scenario::parse(&format!("client {expected}")).unwrap();
             assert_eq!(*variants[0].scenario, expected);
         }
+    }
+
+    #[test]
+    fn other_spellings_give_the_same_variants() {
+        let clean = "latency 1ms\nclient near 1 every 4ms\nclient near 2 every 9ms keys 3\n";
+        let typed = "LATENCY 1 ms\rClient near S1 every 4 ms\rClient Near S2 every 9 MS Keys 3\r";
+        let compared = |text, overrides| ScenarioVariant::new(text, overrides).unwrap().scenario;
+        for (overrides, respelled) in [
+            ("latency 5ms", "Latency 5 ms"),
+            ("client every 9ms", "CLIENT every 9 ms"),
+            ("client near 2", "client near s2"),
+        ] {
+            assert_eq!(compared(typed, respelled), compared(clean, overrides));
+        }
+
+        let swept = |text, line| {
+            let variants = SweepParameter::parse(line).unwrap().variants(text).unwrap();
+            Vec::from_iter(variants.into_iter().map(|variant| variant.scenario))
+        };
+        assert_eq!(
+            swept(typed, "Client near S2 Every 1 ms, 2 ms"),
+            swept(clean, "client near 2 every 1ms,2ms")
+        );
+        assert!(sets_seed("latency 1ms; Seed 4"));
     }
 
     #[test]

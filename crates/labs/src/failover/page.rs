@@ -161,12 +161,7 @@ fn timer_us(text: &str) -> Result<u64, String> {
 }
 
 fn timeout_range(text: &str) -> Result<DelayDistribution, String> {
-    let (min, max) = text.split_once("..").ok_or(t!("expected-range"))?;
-    let min_us = timer_us(min)?;
-    let max_us = timer_us(max)?;
-    if min_us > max_us {
-        return Err(t!("expected-range").to_owned());
-    }
+    let (min_us, max_us) = parse::duration_range_us(text, TIMER_RANGE_US)?;
     Ok(DelayDistribution::between(min_us, max_us))
 }
 

@@ -206,12 +206,13 @@ fn chart_inputs(inputs: &Inputs) -> Result<Vec<ChartInput>, InputError> {
 
 /// Sets up a series for each item of `list`, as if the user had typed it into `field`.
 fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<Curve, String> {
-    if list.split(',').count() > MAX_SWEEP_VALUES {
+    let list = parse::list(list)?;
+    if list.len() > MAX_SWEEP_VALUES {
         return Err(t!("expected-fewer-values", max = MAX_SWEEP_VALUES));
     }
 
     let mut values = Vec::new();
-    for value in list.split(',').map(str::trim) {
+    for value in list {
         let changed = inputs.with(&[(field.key, value)]);
         let test = load_test(&changed).map_err(|error| error.message)?;
         let mut inputs = chart_inputs(&changed).map_err(|error| error.message)?;

@@ -5,6 +5,7 @@
 
 use std::fmt::Write as _;
 
+use crate::lines::{lines, lines_with_ends};
 use crate::replay::run::Run;
 use crate::{RunCaption, ScenarioStep, Schedule, is_saved_action, parse_run_caption};
 
@@ -46,7 +47,7 @@ pub fn as_scenario(source: &str, run: &Run) -> String {
 
     end_line(&mut text);
     text.push('\n');
-    if !source.lines().any(is_saved_action) {
+    if !lines(source).any(is_saved_action) {
         let _ = writeln!(text, "{HEADING}");
     }
 
@@ -80,7 +81,7 @@ pub fn as_scenario(source: &str, run: &Run) -> String {
 /// `captions`. Leaves only those in `captions` that have no line yet.
 fn update_captions(source: &str, captions: &mut Vec<RunCaption>) -> String {
     let mut text = String::new();
-    for line in source.split_inclusive('\n') {
+    for line in lines_with_ends(source) {
         let Ok(saved) = parse_run_caption(line.trim_start_matches('\u{feff}')) else {
             text.push_str(line);
             continue;
@@ -103,10 +104,12 @@ fn update_captions(source: &str, captions: &mut Vec<RunCaption>) -> String {
 /// Replaces the number in the `seed` line of `source`, or appends such a line.
 fn with_seed(source: &str, seed: u64) -> String {
     let mut start = 0;
-    for line in source.split_inclusive('\n') {
+    for line in lines_with_ends(source) {
         let statement = line.split('#').next().unwrap_or_default();
         let mut words = statement.trim_start_matches('\u{feff}').split_whitespace();
-        if words.next() == Some("seed")
+        if words
+            .next()
+            .is_some_and(|word| word.eq_ignore_ascii_case("seed"))
             && let Some(old) = words.next()
         {
             let (before, rest) = source.split_at(start);

@@ -25,7 +25,7 @@ use crate::syntax_tree::RunAction;
 /// Parses a verb and its arguments. For `a <-> b`, it returns only the action from `a` to `b`, and
 /// [`way_back`](super::link::way_back) supplies the other.
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let verb = line.peek_word().unwrap_or_default();
+    let verb = &*line.peek_keyword();
     if !VERBS.contains(&verb) {
         return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
     }
@@ -130,7 +130,7 @@ fn in_flight_policy(line: &mut TokenCursor<'_>) -> InFlightPolicy {
 /// Parses the two or more groups of a partition, such as `1 2 | 3 4 5`.
 fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
     let mut groups = vec![vec![single_selector(line)?]];
-    while !line.is_at_end() && line.peek_word() != Some(DROP_IN_FLIGHT) {
+    while !line.is_at_end() && !line.is_at(DROP_IN_FLIGHT) {
         if line.take_symbol("|") {
             groups.push(vec![single_selector(line)?]);
         } else if let Some(group) = groups.last_mut() {
@@ -147,8 +147,7 @@ fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
 /// Returns whether `duplicate` is followed by `request` without a message number. That form resends
 /// the user's last request.
 fn is_user_request(line: &TokenCursor<'_>) -> bool {
-    let next = line.peek_second();
-    line.peek_word() == Some("request") && matches!(next, None | Some(Token::Word("to")))
+    line.is_at("request") && (line.peek_second().is_none() || line.has_ahead(1, "to"))
 }
 
 fn change_members(verb: ChangeVerb, line: &mut TokenCursor<'_>) -> Parsed<Action> {

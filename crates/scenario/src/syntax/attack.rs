@@ -13,7 +13,7 @@ use super::selector::selector;
 use super::value::{key_and_value, number};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::CHANGE_VERBS;
-use crate::lexer::{Token, TokenCursor};
+use crate::lexer::TokenCursor;
 
 /// Parses the arguments of `verb`, which must name an attack.
 pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
@@ -54,7 +54,7 @@ fn forge(line: &mut TokenCursor<'_>) -> Parsed<Attack> {
 /// Returns whether the next tokens are a message filter (`append from …`) rather than a message ID
 /// (`append 3 from …`).
 pub(super) fn is_message_filter(line: &TokenCursor<'_>) -> bool {
-    line.peek_second() == Some(&Token::Word("from"))
+    line.has_ahead(1, "from")
 }
 
 /// Parses a filter for messages between servers, such as `append from 1 to 2`.

@@ -8,7 +8,8 @@ use raftworks_sim::notation::{DisplayMicros, Quoted, keyword_for};
 use super::action::{action, single_action};
 use super::expect::{condition, is_at_key, property};
 use super::step::trigger;
-use super::value::{positive_time_us, quoted_text};
+use super::time::positive_time_us;
+use super::value::quoted_text;
 use super::{Parsed, check_limit};
 use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::keywords::{GOAL_CONDITIONS, GoalKeyword, MOVES};
@@ -62,7 +63,7 @@ fn solution_step(line: &mut TokenCursor<'_>) -> Parsed<SolutionStep> {
     }
 
     // These moves apply to both directions, whichever arrow they have.
-    if matches!(line.peek_word(), Some("cut" | "restore")) {
+    if line.is_at("cut") || line.is_at("restore") {
         return Ok(SolutionStep::Move(action(line)?));
     }
     Ok(SolutionStep::Move(single_action(line)?))

@@ -8,7 +8,8 @@ use raftworks_sim::settings::MAX_KEYS;
 
 use super::option::on_or_off;
 use super::selector::server;
-use super::value::{percentage, span, time};
+use super::time::{span, time};
+use super::value::percentage;
 use super::{Parsed, checked};
 use crate::error::{ParseError, nearest};
 use crate::expected_input::{InputLimit, SyntaxElement};
@@ -26,7 +27,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
     // Each clause may appear at most once.
     let mut unused = CLIENT_CLAUSES.to_vec();
     while !line.is_at_end() {
-        let word = line.peek_word().unwrap_or_default();
+        let word = &*line.peek_keyword();
         // A client either pauses after each response (closed loop) or does not wait (open loop).
         let contradicts = (word == "every" && !unused.contains(&"pause"))
             || (word == "pause" && !unused.contains(&"every"));

@@ -12,12 +12,13 @@ use super::option::servers;
 use super::selector::{selector, server};
 use super::setting::terms;
 use super::step::counted_trigger;
-use super::value::{key_and_value, number, time};
+use super::time::time;
+use super::value::{key_and_value, number};
 use super::{Parsed, checked};
 use crate::error::{ParseError, nearest};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{CONDITIONS, COUNTS, ConditionKeyword};
-use crate::lexer::{Token, TokenCursor};
+use crate::lexer::{Role, Token, TokenCursor};
 use crate::validate::ReferenceKind;
 use crate::{Condition, Expectation, ServerScope, TimeConstraint};
 
@@ -26,26 +27,22 @@ pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {
     line.suggest(["always", "never", "violates"]);
     line.suggest(COUNTS.map(|(word, _)| word));
 
-    let keyword = if is_at_key(line) {
-        None
-    } else {
-        line.peek_word()
-    };
-    let (condition, timing) = match keyword {
-        Some("violates") => violated(line)?,
-        Some("always") => {
+    let (condition, timing) = match &*line.peek_keyword() {
+        _ if is_at_key(line) => condition_with_deadline(line)?,
+        "violates" => violated(line)?,
+        "always" => {
             line.skip();
             let condition = condition(line)?;
             let (from, to) = window(line)?;
             (condition, TimeConstraint::Always { from, to })
         }
-        Some("never") => {
+        "never" => {
             line.skip();
             let condition = condition(line)?;
             let (from, to) = window(line)?;
             (condition, TimeConstraint::Never { from, to })
         }
-        Some(word) if COUNTS.iter().any(|(known, _)| *known == word) => {
+        word if COUNTS.iter().any(|(known, _)| *known == word) => {
             let count = event_count(line)?;
             let (from, to) = window(line)?;
             (count, TimeConstraint::During { from, to })
@@ -89,7 +86,7 @@ fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
     let property = property(line)?;
     let mut also = Vec::new();
     if line.take_word("also") {
-        while also.is_empty() || line.peek_word() != Some("by") {
+        while also.is_empty() || !line.is_at("by") {
             also.push(self::property(line)?);
         }
     }
@@ -110,7 +107,7 @@ pub(super) fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
         _ => String::new(),
     };
     if let Some(property) = Property::from_name(&found) {
-        line.skip();
+        line.consume_as(Role::Property);
         return Ok(property);
     }
     Err(ParseError {
@@ -159,10 +156,10 @@ pub(super) fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
 
     let keyword = line.require_one_of(SyntaxElement::Condition, &CONDITIONS)?;
     Ok(match keyword {
-        ConditionKeyword::Leader => Condition::Leader(match line.peek_word() {
+        ConditionKeyword::Leader => Condition::Leader(match &*line.peek_keyword() {
             // Without a selector, any server may be the leader. These words start the next clause.
-            Some("by" | "at" | "from" | "and") | None => Selector::All,
-            Some(_) => selector(line)?,
+            "by" | "at" | "from" | "and" | "" => Selector::All,
+            _ => selector(line)?,
         }),
         ConditionKeyword::Commit => Condition::Committed {
             index: Index(number(line, SyntaxElement::Index)?),

@@ -9,7 +9,8 @@ use super::Parsed;
 use super::action::message;
 use super::link::endpoints;
 use super::selector::selector;
-use super::value::{delay_distribution, is_digits, number, percentage, positive_time_us};
+use super::time::{delay_distribution, positive_time_us};
+use super::value::{is_digits, number, percentage};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{CLOCK_FAULTS, ClockFaultKind, DISK_FAULTS, DiskFaultKind};
 use crate::lexer::TokenCursor;
@@ -18,9 +19,11 @@ use crate::lexer::TokenCursor;
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let target = selector(line)?;
     let writes = if line.take_word("keeping") {
-        line.require(SyntaxElement::SurvivingWrites, |word| match word {
-            "all" => Some(u32::MAX),
-            word => word.parse().ok(),
+        line.require(SyntaxElement::SurvivingWrites, |word| {
+            if word.eq_ignore_ascii_case("all") {
+                return Some(u32::MAX);
+            }
+            word.parse().ok()
         })?
     } else {
         0

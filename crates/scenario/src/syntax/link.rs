@@ -6,7 +6,8 @@ use raftworks_sim::{Action, Attack, Fault, LinkChange, Selector};
 
 use super::Parsed;
 use super::selector::selector;
-use super::value::{delay_distribution, percentage, positive_or_off, time};
+use super::time::{delay_distribution, time};
+use super::value::{percentage, positive_or_off};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{LINK_CLAUSES, LinkProperty};
 use crate::lexer::{Token, TokenCursor};

@@ -17,7 +17,7 @@
 //! - `selector` and `link`: the servers and links that a line refers to.
 //! - `expect` and `challenge`: expectations, and the goals and rules of a challenge.
 //! - `setting`: the setup. `option`, `client` and `picture` have a grammar of their own.
-//! - `value`: literals, such as times and percentages.
+//! - `time` and `value`: times, and other literals such as percentages.
 
 mod action;
 mod attack;
@@ -33,6 +33,7 @@ mod request;
 mod selector;
 mod setting;
 mod step;
+mod time;
 mod value;
 
 use std::borrow::Cow;
@@ -46,15 +47,19 @@ pub(super) use raftworks_sim::notation::Quoted;
 use raftworks_sim::{Action, LinkChange, Time, sort_by_rank};
 use setting::{setting, write_cluster};
 use step::{is_saved_caption, saved_caption, step};
-use value::{MAX_TIME_US, action_time};
+use time::{MAX_TIME_US, action_time};
 
+pub use self::selector::parse_server;
 pub use self::step::is_saved_action;
-pub use self::value::{MAX_TEXT_CHARS, parse_time};
+pub(super) use self::time::respell_time;
+pub use self::time::{is_time_unit, parse_time, parse_time_range};
+pub use self::value::MAX_TEXT_CHARS;
 use super::Scenario;
 use super::error::ParseError;
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
+use super::lines::{lines, lines_with_ends};
 use super::validate::{Reference, ReferenceKind, validate, validate_logs};
 use crate::syntax_tree::{Directive, RunAction, RunCaption, ScenarioStep, Schedule};
 
@@ -90,10 +95,62 @@ impl Scenario {
     pub fn check(text: &str) -> Vec<ParseError> {
         parse(text, MAX_ERRORS).1
     }
+
+    /// Like [`parse_action`], but `s3` is a name if this scenario defines it.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `text` is too long or is not exactly one action.
+    pub fn parse_action(&self, text: &str) -> Parsed<Action> {
+        only_action(text, &self.server_like_names())
+    }
+
+    /// Parses an action that may name both directions of a link, and is then one action for each.
+    /// `s3` is a name if this scenario defines it.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `text` is too long or is not an action.
+    pub fn parse_actions(&self, text: &str) -> Parsed<Vec<Action>> {
+        check_size(text)?;
+        let names = self.server_like_names();
+        let mut line = cursor(1, text, &names)?;
+        let action = action(&mut line)?;
+        line.require_end()?;
+
+        Ok(match way_back(&action, &line) {
+            Some(back) => vec![action, back],
+            None => vec![action],
+        })
+    }
+
+    /// Returns the names that the scenario defines and that look like a server, such as `s3`.
+    pub(super) fn server_like_names(&self) -> Vec<&str> {
+        let mut names = Vec::new();
+        for step in &self.steps {
+            if let Directive::Name { name, .. } = &step.directive
+                && parse_server(name).is_some()
+            {
+                names.push(name.as_str());
+            }
+        }
+        names
+    }
 }
 
 /// Parses as much of `text` as possible, stopping after `max_errors` errors.
 fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
+    let (scenario, errors) = parse_with_names(text, &[], max_errors);
+
+    // A name such as `s3` can be used before it is defined, so it takes a second pass.
+    let names = scenario.server_like_names();
+    if names.is_empty() {
+        return (scenario, errors);
+    }
+    parse_with_names(text, &names, max_errors)
+}
+
+fn parse_with_names(text: &str, names: &[&str], max_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut scenario = Scenario::default();
     if let Err(error) = check_size(text) {
         return (scenario, vec![error]);
@@ -104,7 +161,7 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut errors = Vec::new();
     let mut unparsed = Vec::new();
     for (text, number) in lines(text).zip(1_u32..) {
-        match add_line(&mut scenario, &mut seen_settings, number, text) {
+        match add_line(&mut scenario, &mut seen_settings, names, number, text) {
             Ok(found) => references.extend(found),
             Err(error) => {
                 errors.push(error);
@@ -149,10 +206,11 @@ fn extend_to_saved_actions(scenario: &mut Scenario) {
 fn add_line(
     scenario: &mut Scenario,
     seen_settings: &mut Vec<&'static str>,
+    names: &[&str],
     number: u32,
     text: &str,
 ) -> Parsed<Vec<Reference>> {
-    let mut line = TokenCursor::new(number, text)?;
+    let mut line = cursor(number, text, names)?;
     if !line.is_at_end() {
         record_unique(&line, seen_settings)?;
         statement(scenario, &mut line)?;
@@ -166,9 +224,10 @@ fn add_line(
     Ok(line.into_references())
 }
 
-/// Splits `text` into lines, ignoring a leading byte order mark.
-pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
-    text.strip_prefix('\u{feff}').unwrap_or(text).lines()
+fn cursor<'a>(number: u32, text: &'a str, names: &'a [&'a str]) -> Parsed<TokenCursor<'a>> {
+    let mut line = TokenCursor::new(number, text)?;
+    line.names.defined = names;
+    Ok(line)
 }
 
 /// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
@@ -176,7 +235,7 @@ pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
 fn recover_name(line: u32, text: &str) -> Option<Reference> {
     let name = text
         .split_whitespace()
-        .skip_while(|word| *word != "as")
+        .skip_while(|word| !word.eq_ignore_ascii_case("as"))
         .nth(1)?;
     Some(Reference {
         line,
@@ -186,29 +245,24 @@ fn recover_name(line: u32, text: &str) -> Option<Reference> {
     })
 }
 
-/// Parses a single line in isolation. Returns a scenario with only that statement, and the line's
-/// tokens.
-pub(super) fn parse_line(text: &str) -> Parsed<(Scenario, TokenCursor<'_>)> {
+/// Parses a single line in isolation, up to its first error. Returns a scenario with only that
+/// statement, and the line's tokens. `names` are the scenario's names that look like a server.
+pub(super) fn parse_line<'a>(
+    text: &'a str,
+    names: &'a [&'a str],
+) -> Parsed<(Scenario, TokenCursor<'a>)> {
     let mut scenario = Scenario::default();
-    let mut line = TokenCursor::new(1, text)?;
-    if !line.is_at_end() {
-        statement(&mut scenario, &mut line)?;
-    }
+    let mut line = cursor(1, text, names)?;
+    let _ = statement(&mut scenario, &mut line);
     Ok((scenario, line))
 }
 
 /// Returns the keywords that may follow the partial line `text`.
 pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
-    let Ok(mut line) = TokenCursor::new(1, text) else {
-        return Vec::new();
-    };
-    if line.comment().is_some() {
-        return Vec::new();
+    match parse_line(text, &[]) {
+        Ok((_, line)) if line.comment().is_none() => line.into_completions(),
+        _ => Vec::new(),
     }
-
-    // Errors are irrelevant here. Parsing only serves to collect the completions.
-    let _ = statement(&mut Scenario::default(), &mut line);
-    line.into_completions()
 }
 
 /// Parses a single action, such as `crash leader`.
@@ -217,28 +271,15 @@ pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
 ///
 /// Returns an error if `text` is too long or is not exactly one action.
 pub fn parse_action(text: &str) -> Parsed<Action> {
+    only_action(text, &[])
+}
+
+fn only_action(text: &str, names: &[&str]) -> Parsed<Action> {
     check_size(text)?;
-    let mut line = TokenCursor::new(1, text)?;
+    let mut line = cursor(1, text, names)?;
     let action = single_action(&mut line)?;
     line.require_end()?;
     Ok(action)
-}
-
-/// Parses an action that may name both directions of a link, and is then one action for each.
-///
-/// # Errors
-///
-/// Returns an error if `text` is too long or is not an action.
-pub fn parse_actions(text: &str) -> Parsed<Vec<Action>> {
-    check_size(text)?;
-    let mut line = TokenCursor::new(1, text)?;
-    let action = action(&mut line)?;
-    line.require_end()?;
-
-    Ok(match way_back(&action, &line) {
-        Some(back) => vec![action, back],
-        None => vec![action],
-    })
 }
 
 /// Parses a recorded user action with its event index and time, such as `812 at 1204511us crash 3`.
@@ -249,6 +290,7 @@ pub fn parse_actions(text: &str) -> Parsed<Vec<Action>> {
 pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     check_size(text)?;
     let mut line = TokenCursor::new(1, text)?;
+    line.names.is_open = true;
 
     let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
     line.require_word("at")?;
@@ -277,8 +319,7 @@ pub fn parse_run_caption(text: &str) -> Parsed<RunCaption> {
 
 fn check_size(text: &str) -> Parsed<()> {
     check_bytes(text.len(), MAX_TEXT_BYTES)?;
-    let lines = text.split_inclusive('\n');
-    let written = lines.filter(|line| !is_saved_action(line));
+    let written = lines_with_ends(text).filter(|line| !is_saved_action(line));
     check_bytes(written.map(str::len).sum(), MAX_WRITTEN_BYTES)
 }
 
@@ -298,11 +339,7 @@ fn check_bytes(bytes: usize, max: usize) -> Parsed<()> {
 /// Adds the line's keyword to `seen` if it may appear only once. Fails on a repetition, which would
 /// otherwise silently override the first line.
 fn record_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<()> {
-    let first = line.first_word();
-    let Some(word) = UNIQUE_STATEMENTS
-        .into_iter()
-        .find(|word| Some(*word) == first)
-    else {
+    let Some(word) = UNIQUE_STATEMENTS.into_iter().find(|word| line.is_at(word)) else {
         return Ok(());
     };
 
@@ -314,7 +351,7 @@ fn record_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed
 }
 
 fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let word = line.peek_word().unwrap_or_default();
+    let word = &*line.peek_keyword();
     if !STATEMENTS.contains(&word) {
         return Err(line.expected_one_of(SyntaxElement::Statement, &STATEMENTS));
     }

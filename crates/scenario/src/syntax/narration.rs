@@ -84,7 +84,7 @@ pub(super) fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
     let mut correct = None;
     while choices.len() < MAX_CHOICES {
         let has_enough = choices.len() >= MIN_CHOICES;
-        if has_enough && line.peek_word() == Some("because") {
+        if has_enough && line.is_at("because") {
             break;
         }
 

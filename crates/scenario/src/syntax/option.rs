@@ -7,8 +7,9 @@ use raftworks_sim::notation::LIMIT_KEYWORDS;
 use raftworks_sim::settings::MAX_SERVERS;
 use raftworks_sim::{MemberSettings, PROTECTIONS, ResourceLimit, Rule, ServerOverride, Setting};
 
-use super::selector::server;
-use super::value::{number, percentage, positive_time_us, span, time};
+use super::selector::{is_at_server, server};
+use super::time::{positive_time_us, span, time};
+use super::value::{number, percentage};
 use super::{Parsed, checked};
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
 use crate::keywords::{BACKOFFS, BackoffKind, OPTIONS, OVERRIDES, OverrideKind};
@@ -44,10 +45,8 @@ pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
 /// Parses one or more server IDs.
 pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
     let mut servers = vec![server(line)?];
-    while line
-        .peek_word()
-        .is_some_and(|word| word.starts_with(|c: char| c.is_ascii_digit()))
-    {
+    let is_number = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
+    while is_at_server(line) || line.peek_word().is_some_and(is_number) {
         servers.push(server(line)?);
     }
     Ok(servers)
@@ -133,7 +132,7 @@ pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
 }
 
 pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
-    let name = line.peek_word().unwrap_or_default();
+    let name = &*line.peek_keyword();
     if !OPTIONS.contains(&name) {
         return Err(line.expected_one_of(SyntaxElement::Option, &OPTIONS));
     }

@@ -86,8 +86,10 @@ pub(super) fn submit(line: &mut TokenCursor<'_>) -> Parsed<Action> {
 
 pub(super) fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, InputLimit::Key)?;
-    // Only the bare keyword means "no value". In quotes, it is an ordinary string.
-    let expected = if line.take_word(NOTHING) {
+    // Only the bare keyword means "no value". In quotes or with a capital, it is a value.
+    line.suggest([NOTHING]);
+    let expected = if line.peek_word() == Some(NOTHING) {
+        line.skip();
         None
     } else {
         Some(value_text(line, InputLimit::ExpectedValue)?)

@@ -8,7 +8,7 @@ use raftworks_sim::settings::MAX_SERVERS;
 use super::Parsed;
 use super::value::{is_name, number};
 use crate::expected_input::{InputLimit, SyntaxElement};
-use crate::lexer::TokenCursor;
+use crate::lexer::{Role, TokenCursor};
 use crate::validate::ReferenceKind;
 
 /// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
@@ -28,11 +28,10 @@ pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
 
 /// Returns whether the next word starts a selector other than a name.
 fn is_at_further_selector(line: &TokenCursor<'_>) -> bool {
-    line.peek_word().is_some_and(|word| {
-        SELECTORS.iter().any(|(name, _)| *name == word)
-            || parse_server_id(word).is_some()
-            || matches!(word, "server" | "with" | "without")
-    })
+    let keyword = line.peek_keyword();
+    SELECTORS.iter().any(|(name, _)| *name == keyword)
+        || is_at_unnamed_server(line)
+        || matches!(&*keyword, "server" | "with" | "without")
 }
 
 pub(super) fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
@@ -49,27 +48,35 @@ pub(super) fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
     }
 
     line.suggest(SELECTORS.iter().map(|&(word, _)| word));
-    let selector = line.require(SyntaxElement::Servers, parse_selector)?;
-    match selector {
-        Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
-        Selector::Named(_) => line.record_reference(ReferenceKind::Name),
-        _ => {}
+    if let Some((_, selector)) = SELECTORS.iter().find(|(name, _)| line.is_at(name)) {
+        line.skip();
+        return Ok(selector.clone());
     }
-    Ok(selector)
+
+    if is_at_unnamed_server(line) {
+        return Ok(Selector::Server(server(line)?));
+    }
+    let word = line.peek_word().unwrap_or_default();
+    if !is_name(word) {
+        return Err(line.expected(SyntaxElement::Servers));
+    }
+
+    line.skip();
+    line.record_reference(ReferenceKind::Name);
+    Ok(Selector::Named(word.to_owned()))
 }
 
-fn parse_selector(word: &str) -> Option<Selector> {
-    if let Some((_, selector)) = SELECTORS.iter().find(|(name, _)| *name == word) {
-        return Some(selector.clone());
-    }
-    if let Some(id) = parse_server_id(word) {
-        return Some(Selector::Server(id));
-    }
-    is_name(word).then(|| Selector::Named(word.to_owned()))
-}
-
-fn parse_server_id(word: &str) -> Option<ServerId> {
-    let id = word
+/// Parses a server ID, such as `3` or `S3`. Returns `None` if no cluster can have it.
+///
+/// ```
+/// use raftworks_scenario::parse_server;
+///
+/// assert_eq!(parse_server("S3"), parse_server("3"));
+/// assert_eq!(parse_server("S0"), None);
+/// ```
+pub fn parse_server(word: &str) -> Option<ServerId> {
+    let digits = word.strip_prefix(['S', 's']).unwrap_or(word);
+    let id = digits
         .parse()
         .ok()
         .filter(|id| (1..=MAX_SERVERS).contains(id))?;
@@ -77,9 +84,34 @@ fn parse_server_id(word: &str) -> Option<ServerId> {
 }
 
 pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
-    let id = line.require((InputLimit::Server, MAX_SERVERS), parse_server_id)?;
+    let word = line.peek_word().unwrap_or_default();
+    let Some(id) = parse_server(word) else {
+        return Err(line.expected((InputLimit::Server, MAX_SERVERS)));
+    };
+    if is_defined(word, line) {
+        return Err(line.expected(SyntaxElement::UnambiguousServer));
+    }
+
+    line.consume_as(Role::Server);
     line.record_reference(ReferenceKind::Server(id));
     Ok(id)
+}
+
+pub(super) fn is_at_server(line: &TokenCursor<'_>) -> bool {
+    line.peek_word().and_then(parse_server).is_some()
+}
+
+/// Returns whether the next word is a server rather than a name. `s3` can be either.
+fn is_at_unnamed_server(line: &TokenCursor<'_>) -> bool {
+    let word = line.peek_word().unwrap_or_default();
+    let is_named = is_name(word) && (line.names.is_open || is_defined(word, line));
+    is_at_server(line) && !is_named
+}
+
+/// Returns whether the scenario defines `word` as a name, in any letter case.
+fn is_defined(word: &str, line: &TokenCursor<'_>) -> bool {
+    let names = line.names.defined;
+    names.iter().any(|name| name.eq_ignore_ascii_case(word))
 }
 
 /// Parses an optional clause consisting of `word` and a selector, such as `to 3`.

@@ -12,7 +12,8 @@ use super::client::client;
 use super::link::{endpoints, is_two_way, link_properties};
 use super::option::{heartbeat, members, on_or_off, option, rule, server_override};
 use super::selector::server;
-use super::value::{delay_distribution, number, percentage, quoted_text, span, time};
+use super::time::{delay_distribution, span, time};
+use super::value::{number, percentage, quoted_text};
 use super::{MAX_CLIENTS, Parsed, check_limit, checked, picture};
 use crate::Scenario;
 use crate::expected_input::{InputLimit, SyntaxElement};
@@ -147,9 +148,7 @@ fn terms_with(
     on_entry: impl Fn(&mut TokenCursor<'_>, Index),
 ) -> Parsed<Vec<Term>> {
     let mut terms: Vec<Term> = Vec::new();
-    while let Some(word) = line.peek_word()
-        && !WORDS_AFTER_TERMS.contains(&word)
-    {
+    while line.peek_word().is_some() && !WORDS_AFTER_TERMS.contains(&&*line.peek_keyword()) {
         check_limit(InputLimit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
 
         let min_term = terms.last().map_or(1, |term| term.0);

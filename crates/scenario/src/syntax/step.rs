@@ -12,10 +12,11 @@ use super::action::{action, single_action};
 use super::narration::{caption, question, write_topic};
 use super::picture::write_details;
 use super::selector::selector;
-use super::value::{action_time, is_name, number, positive_time_us, quoted_text, time};
+use super::time::{action_time, is_time_unit, positive_time_us, time};
+use super::value::{is_name, number, quoted_text};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{DIRECTIVES, REPLIES, TRIGGERS};
-use crate::lexer::{Token, TokenCursor};
+use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 use crate::{Directive, RunCaption, ScenarioStep, Schedule, Trigger, TriggerKind};
 
@@ -48,8 +49,14 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
 
 /// Returns whether `line` starts like `at 2s event 812 caption`.
 pub(super) fn is_saved_caption(line: &TokenCursor<'_>) -> bool {
-    let has_word = |index, word| line.tokens().nth(index) == Some(&Token::Word(word));
-    has_word(2, "event") && has_word(4, "caption")
+    let event = 1 + time_length(line, 1);
+    line.has_ahead(event, "event") && line.has_ahead(event + 2, "caption")
+}
+
+/// Returns the number of words in the time that starts `offset` tokens after the next one.
+fn time_length(line: &TokenCursor<'_>, offset: usize) -> usize {
+    let has_separate_unit = line.peek_word_ahead(offset + 1).is_some_and(is_time_unit);
+    1 + usize::from(has_separate_unit)
 }
 
 /// Parses a caption of the user. It is no step, so a `then` on the next line does not wait for it.
@@ -67,14 +74,26 @@ pub(super) fn saved_caption(line: &mut TokenCursor<'_>) -> Parsed<RunCaption> {
 /// It need not be valid.
 pub fn is_saved_action(line: &str) -> bool {
     let mut words = line.split_whitespace().peekable();
-    words.next_if_eq(&"then");
-    words.next() == Some("at") && words.nth(1) == Some("event")
+    words.next_if(|word| word.eq_ignore_ascii_case("then"));
+    if !words
+        .next()
+        .is_some_and(|word| word.eq_ignore_ascii_case("at"))
+    {
+        return false;
+    }
+
+    words.next();
+    words.next_if(|word| is_time_unit(word));
+    words
+        .next()
+        .is_some_and(|word| word.eq_ignore_ascii_case("event"))
 }
 
 /// Parses an optional `at …`, `at … event …`, `at … every …` or `when …` clause.
 fn schedule(line: &mut TokenCursor<'_>) -> Parsed<Schedule> {
     if line.take_word("at") {
-        if line.peek_second() == Some(&Token::Word("event")) {
+        if line.has_ahead(time_length(line, 0), "event") {
+            line.names.is_open = true;
             let time = action_time(line)?;
             line.skip();
             let event = number(line, SyntaxElement::EventNumber)?;
@@ -104,7 +123,7 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
 
 /// Parses a trigger after a count, where its keyword may be plural, as in `2 elections`.
 pub(super) fn counted_trigger(line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
-    let plural = line.peek_word().unwrap_or_default();
+    let plural = line.peek_keyword();
     let is_plural_of = |word: &str| match word.strip_suffix('y') {
         Some(stem) => plural.strip_suffix("ies") == Some(stem),
         None => plural.strip_suffix('s') == Some(word),
@@ -151,24 +170,24 @@ fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
 }
 
 fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
-    match line.peek_word() {
-        Some("say") => {
+    match &*line.peek_keyword() {
+        "say" => {
             line.skip();
             caption(line)
         }
-        Some("ask") => {
+        "ask" => {
             line.skip();
             Ok(Directive::Ask(Arc::new(question(line)?)))
         }
-        Some("takeaway") => {
+        "takeaway" => {
             line.skip();
             Ok(Directive::Takeaway(Arc::from(quoted_text(line)?)))
         }
-        Some("invite") => {
+        "invite" => {
             line.skip();
             Ok(Directive::Invite(action(line)?))
         }
-        Some("name") => {
+        "name" => {
             line.skip();
             let target = selector(line)?;
             line.require_word("as")?;
@@ -178,7 +197,7 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
             line.record_reference(ReferenceKind::NewName);
             Ok(Directive::Name { target, name })
         }
-        Some(verb) if VERBS.contains(&verb) => Ok(Directive::Act(action(line)?)),
+        verb if VERBS.contains(&verb) => Ok(Directive::Act(action(line)?)),
         _ => {
             let known = [&DIRECTIVES[..], &VERBS[..]].concat();
             Err(line.expected_one_of(SyntaxElement::Directive, &known))

@@ -1,15 +1,14 @@
-//! Parses literals: numbers, names, strings, times and percentages. Decimals are converted exactly,
+//! Parses literals: numbers, names, strings and percentages. Decimals are converted exactly,
 //! without floating point.
 
-use raftworks_core::Time;
+use raftworks_sim::kv;
 use raftworks_sim::notation::SELECTORS;
 use raftworks_sim::rng::MILLION;
-use raftworks_sim::{DelayDistribution, kv};
 
 use super::{Parsed, checked};
 use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::keywords::RESERVED;
-use crate::lexer::{Token, TokenCursor};
+use crate::lexer::{Role, Token, TokenCursor};
 
 /// Maximum length of a caption or other user-facing text, in characters.
 pub const MAX_TEXT_CHARS: u64 = 500;
@@ -17,10 +16,6 @@ const MAX_NAME_CHARS: usize = 32;
 /// Exclusive bound on the values that `number` accepts.
 const NUMBER_LIMIT: u64 = 1 << 40;
 const MAX_DECIMAL_PLACES: usize = 6;
-pub(super) const MAX_TIME_US: u64 = 3_600 * SECOND_US;
-/// The latest time of a user's action. The playground continues past the end of a scenario.
-const MAX_ACTION_TIME_US: u64 = 1_000 * MAX_TIME_US;
-const SECOND_US: u64 = 1_000_000;
 const PERCENT_PPM: u64 = MILLION as u64 / 100;
 
 pub(super) fn number(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
@@ -60,7 +55,7 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parse
 
     match text.filter(|text| text.len() <= max_bytes) {
         Some(text) => {
-            line.skip();
+            line.consume_as(Role::Data);
             Ok(text)
         }
         None => Err(line.expected((limit, max_bytes as u64))),
@@ -74,59 +69,14 @@ pub(super) fn key_and_value(line: &mut TokenCursor<'_>) -> Parsed<(String, Strin
     Ok((key, value))
 }
 
-pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
-    let us = line.require(SyntaxElement::Time, time_us)?;
-    Ok(Time(us))
-}
-
-/// Parses the time at which the user took an action.
-pub(super) fn action_time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
-    let us = line.require(SyntaxElement::Time, |word| {
-        time_us_up_to(word, MAX_ACTION_TIME_US)
-    })?;
-    Ok(Time(us))
-}
-
-pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
-    checked(line, SyntaxElement::PositiveTime, |line| {
-        Ok(Some(time(line)?.0).filter(|us| *us > 0))
-    })
-}
-
-/// Parses a time (`10ms`) or a uniform range of times (`8ms..12ms`).
-pub(super) fn span(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
-    line.require(SyntaxElement::TimeRange, |word| {
-        let Some((low, high)) = word.split_once("..") else {
-            return time_us(word).map(DelayDistribution::exactly);
-        };
-        let (min_us, max_us) = bounds_us(low, high)?;
-        Some(DelayDistribution::between(min_us, max_us))
-    })
-}
-
-/// Parses a delay that is fixed (`10ms`), uniform (`8ms..12ms`) or log-normal (`8ms~12ms`).
-pub(super) fn delay_distribution(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
-    if let Some(word) = line.peek_word()
-        && let Some((low, high)) = word.split_once('~')
-        && let Some((min_us, max_us)) = bounds_us(low, high)
-    {
-        line.skip();
-        return Ok(DelayDistribution::log_normal(min_us, max_us));
-    }
-    span(line)
-}
-
-fn bounds_us(low: &str, high: &str) -> Option<(u64, u64)> {
-    let min_us = time_us(low)?;
-    let max_us = time_us(high)?;
-    (min_us <= max_us).then_some((min_us, max_us))
-}
-
 /// Parses a positive 32-bit integer, or `off` as 0, which is how a link represents "no limit".
 pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
-    line.require(expected, |word| match word {
-        "off" => Some(0),
-        word => word.parse::<u32>().ok().filter(|&n| n > 0).map(u64::from),
+    if line.is_at("off") {
+        line.skip();
+        return Ok(0);
+    }
+    line.require(expected, |word| {
+        word.parse::<u32>().ok().filter(|&n| n > 0).map(u64::from)
     })
 }
 
@@ -138,33 +88,9 @@ pub(super) fn percentage(line: &mut TokenCursor<'_>) -> Parsed<u32> {
     })
 }
 
-/// Parses a time such as `1.5s` or `150ms`. Returns `None` if it is malformed, longer than an hour,
-/// or not a whole number of microseconds.
-pub fn parse_time(text: &str) -> Option<Time> {
-    time_us(text).map(Time)
-}
-
-fn time_us(word: &str) -> Option<u64> {
-    time_us_up_to(word, MAX_TIME_US)
-}
-
-/// Converts a decimal number with a unit to microseconds.
-fn time_us_up_to(word: &str, max_us: u64) -> Option<u64> {
-    let unit_start = word.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-    let (number, unit) = word.split_at(unit_start);
-    let unit_us: u64 = match unit {
-        "us" | "\u{b5}s" => 1,
-        "ms" => 1_000,
-        "s" => SECOND_US,
-        "min" => 60 * SECOND_US,
-        _ => return None,
-    };
-    scaled(number, unit_us).filter(|us| *us <= max_us)
-}
-
 /// Multiplies the decimal `number` by `unit`. Returns `None` if it is malformed or the result is
 /// not a `u64`.
-fn scaled(number: &str, unit: u64) -> Option<u64> {
+pub(super) fn scaled(number: &str, unit: u64) -> Option<u64> {
     let (whole, fraction) = match number.split_once('.') {
         Some((_, "")) => return None,
         Some((whole, fraction)) => (whole, fraction),

@@ -406,7 +406,7 @@ help-keys-title = Keyboard shortcuts
 
 link-too-long = the link is too long ({ $bytes } bytes; the limit is { $limit })
 link-unknown-version = unsupported link version “{ $version }” (expected { $supported })
-link-truncated = the link is truncated
+link-truncated = the link is truncated, so copy all of it again
 link-missing = the parameter “{ $name }” is missing
 link-bad-part = invalid value “{ $found }” for “{ $name }”; expected { $expected }
 link-bad-text = error in the scenario, { $error }

@@ -11,6 +11,7 @@ editor-field = Scenario source
 editor-may-follow = Completions
 editor-nothing-follows = Completions appear here. Press Ctrl + Space to insert the first one.
 editor-no-errors = No errors.
+editor-warning = No errors, but check { $warning }.
 editor-logs-unchecked = No errors found. This does not prove that Raft can produce these logs.
 editor-more-errors = and { $count } more
 editor-file-too-large = { $name } is too large. A scenario can have up to { $scenario } MiB, and a recording up to { $recording } MiB.

@@ -225,14 +225,14 @@ fn every_action_and_setting_can_be_typed() {
         let mut run = cluster("");
         let lines = Target::new(run.world(), message(&run)).unwrap().fill(lines);
         for line in lines.split(';') {
-            let actions = parse_line(line).expect(line);
+            let actions = parse_line(line, &Scenario::default()).expect(line);
             verbs.push(actions[0].verb());
             perform(&mut run, &actions);
         }
     }
 
     for line in REFUSED.split(';') {
-        let actions = parse_line(line).expect(line);
+        let actions = parse_line(line, &Scenario::default()).expect(line);
         verbs.push(actions[0].verb());
         assert!(refusal(cluster("").world(), &actions).is_some(), "{line}");
     }
@@ -244,11 +244,40 @@ fn every_action_and_setting_can_be_typed() {
 
 #[test]
 fn a_link_line_can_name_both_directions() {
-    assert_eq!(parse_line("cut 1 <-> 2").unwrap().len(), 2);
-    let actions = parse_line("link 1 <-> 2 loss 5%").unwrap();
+    assert_eq!(
+        parse_line("cut 1 <-> 2", &Scenario::default())
+            .unwrap()
+            .len(),
+        2
+    );
+    let actions = parse_line("link 1 <-> 2 loss 5%", &Scenario::default()).unwrap();
     assert_eq!(
         crate::i18n::join(actions, ";"),
         "set 1 -> 2 loss 5%;set 2 -> 1 loss 5%"
+    );
+}
+
+#[test]
+fn a_line_can_be_typed_in_any_spelling() {
+    let parse = |line| parse_line(line, &Scenario::default());
+    for (typed, clean) in [
+        ("Loss 5%", "loss 5%"),
+        ("Latency\u{a0}50 ms", "latency 50ms"),
+        ("Disk 5-10 MS", "disk all latency 5ms..10ms"),
+        ("Disk S1 latency 5 ms", "disk 1 latency 5ms"),
+        ("DUPLICATE 5%", "set all -> all duplicate 5%"),
+        ("Option Pre-Vote On", "switch pre-vote on"),
+        ("crash S3 torn", "crash 3 torn"),
+        ("Transfer s2", "transfer 2"),
+    ] {
+        assert_eq!(parse(typed), Ok(parse(clean).unwrap()), "{typed}");
+    }
+    assert_eq!(parse("Servers 7"), Err(LineError::NeedsEditor));
+
+    let named = Scenario::parse("at 0s name 1 as s3").unwrap();
+    assert_eq!(
+        parse_line("crash s3", &named).unwrap()[0].to_string(),
+        "crash s3"
     );
 }
 
@@ -261,7 +290,10 @@ fn the_initial_setup_is_left_to_the_editor() {
         "client pause 5ms timeout 1s keys 10 zipf reads 50% stale cas 10%",
         "client every 20ms outstanding 4 retry off duplicate 5% abandon 2%",
     ] {
-        assert_eq!(parse_line(line), Err(LineError::NeedsEditor));
+        assert_eq!(
+            parse_line(line, &Scenario::default()),
+            Err(LineError::NeedsEditor)
+        );
         Scenario::parse(line).expect(line);
     }
 }
@@ -277,6 +309,6 @@ fn every_example_has_an_effect() {
         Selection::Cluster,
     ] {
         let line = example_line(run.world(), selection).unwrap();
-        perform(&mut run, &parse_line(&line).unwrap());
+        perform(&mut run, &parse_line(&line, &Scenario::default()).unwrap());
     }
 }

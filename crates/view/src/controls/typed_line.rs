@@ -3,7 +3,7 @@
 //! An action is performed as written. A setting becomes the action that changes it in a running
 //! cluster: `loss 5%` is `set all -> all loss 5%`.
 
-use raftworks_scenario::{ParseError, ScenarioWorld, complete, parse_actions};
+use raftworks_scenario::{Mistake, ParseError, Scenario, ScenarioWorld, complete, is_time_unit};
 use raftworks_sim::Action;
 
 use super::target::Target;
@@ -20,38 +20,35 @@ pub enum LineError {
     NeedsEditor,
 }
 
-/// Returns the actions that `line` stands for.
+/// Returns the actions that `line` stands for in a run of `scenario`.
 ///
 /// # Errors
 ///
 /// Fails unless the line is an action, or a setting that can change during a run.
-pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
+pub fn parse_line(line: &str, scenario: &Scenario) -> Result<Vec<Action>, LineError> {
     let line = line.trim();
-    let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
-    let rest = rest.trim_start();
-
-    // `disk` and `duplicate` start both a setting and an action. The setting has a single
-    // argument, as in `disk 5ms` and `duplicate 5%`.
-    let is_amount = rest.starts_with(|letter: char| letter.is_ascii_digit())
-        && rest.ends_with(['s', '%'])
-        && !rest.contains(' ');
+    let (keyword, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let keyword = &*keyword.to_ascii_lowercase();
 
     let action = match keyword {
         "option" => format!("switch {rest}"),
         "election-timeout" | "heartbeat" | "server" | "rule" => format!("switch {line}"),
         "latency" | "loss" => format!("set all -> all {line}"),
-        "duplicate" if is_amount => format!("set all -> all {line}"),
-        "disk" if is_amount => format!("disk all latency {rest}"),
+        "duplicate" if is_amount(rest) => format!("set all -> all {line}"),
+        "disk" if is_amount(rest) => format!("disk all latency {rest}"),
         "link" => format!("set {rest}"),
         _ => line.to_owned(),
     };
 
-    match parse_actions(&action) {
+    match scenario.parse_actions(&action) {
         Ok(actions) => Ok(actions),
         // The parser got past the first word, so the text was meant as a line.
         Err(error) if error.column > 1 => Err(LineError::Syntax(error)),
         Err(_) if is_statement(keyword) => Err(LineError::NeedsEditor),
         Err(error) if error.suggestion.is_some() => Err(LineError::Syntax(error)),
+        Err(error) if matches!(error.mistake(), Some(Mistake::Invisible(_))) => {
+            Err(LineError::Syntax(error))
+        }
         Err(_) => Err(LineError::NotALine),
     }
 }
@@ -67,6 +64,19 @@ pub fn example_line(world: &ScenarioWorld, selection: Selection) -> Option<Strin
     };
     let target = Target::new(world, selection)?;
     target.actions(line).map(|_| target.fill(line))
+}
+
+/// Returns whether `arguments` are only a time, a range or a percentage. That tells the settings
+/// `disk 5ms` and `duplicate 5%` from the actions with the same keywords.
+fn is_amount(arguments: &str) -> bool {
+    let mut words = arguments
+        .split(|letter: char| !letter.is_alphabetic())
+        .filter(|word| !word.is_empty());
+    let has_unit = words.clone().next().is_some() || arguments.ends_with('%');
+    let starts_with_number = arguments
+        .trim_start()
+        .starts_with(|c: char| c.is_ascii_digit());
+    starts_with_number && has_unit && words.all(is_time_unit)
 }
 
 /// Returns whether a line of a scenario can start with `keyword`.

@@ -1,6 +1,6 @@
 //! Names the file that a scenario is saved as.
 
-use raftworks_scenario::Scenario;
+use raftworks_scenario::{Scenario, lines};
 
 /// Maximum length of a name before its extension. File systems allow 255 bytes in all.
 const MAX_STEM_BYTES: usize = 120;
@@ -46,8 +46,8 @@ pub fn file_stem(title: &str, kind: &str) -> String {
 /// Returns the title in the scenario `text`, whose other lines may have errors. It is empty if
 /// there is none.
 pub fn title(text: &str) -> String {
-    text.lines()
-        .filter(|line| line.contains("title"))
+    lines(text)
+        .filter(|line| line.to_ascii_lowercase().contains("title"))
         .filter_map(|line| Scenario::parse(line).ok())
         .map(|scenario| scenario.title)
         .find(|title| !title.is_empty())

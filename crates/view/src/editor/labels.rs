@@ -3,9 +3,13 @@
 use super::EditorView;
 use crate::t;
 
-/// Returns the editor's status line: the number of parse errors, and the first of them.
+/// Returns the editor's status line: the number of parse errors, and the first of them or of the
+/// warnings.
 pub fn status(view: &EditorView) -> String {
     let errors = &view.errors;
+    if let Some(warning) = view.warnings.first() {
+        return t!("editor-warning", warning);
+    }
     match &errors[..] {
         [] if view.has_initial_logs => t!("editor-logs-unchecked").to_owned(),
         [] => t!("editor-no-errors").to_owned(),

@@ -13,7 +13,7 @@ pub mod labels;
 
 use std::ops::Range;
 
-use raftworks_scenario::{Completion, ParseError, Scenario, complete};
+use raftworks_scenario::{Completion, ParseError, Scenario, Warning, complete, warnings};
 
 const MAX_COMPLETIONS: usize = 24;
 
@@ -22,6 +22,8 @@ const MAX_COMPLETIONS: usize = 24;
 pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
+    /// The probable slips in a text that has no errors.
+    pub warnings: Vec<Warning>,
     /// Whether the text is valid and gives initial logs, which the parser checks only in part.
     pub has_initial_logs: bool,
     /// The segments of each line. An error at the end of a line is represented by an extra space.
@@ -33,7 +35,7 @@ pub struct EditorView {
 pub struct Segment {
     /// The characters, which may be none.
     pub text: String,
-    /// Whether this is the token at which the line's first error was found.
+    /// Whether this is the token at which the line's first error or warning was found.
     pub is_error: bool,
 }
 
@@ -66,25 +68,36 @@ pub fn editor(text: &str) -> EditorView {
         Ok(scenario) => (Vec::new(), !scenario.cluster.logs.is_empty()),
         Err(_) => (Scenario::check(text), false),
     };
+    let warnings = if errors.is_empty() {
+        warnings(text)
+    } else {
+        Vec::new()
+    };
+
+    let first_column = |line: u32| match errors.iter().find(|error| error.line == line) {
+        Some(error) => Some(error.column),
+        None => Some(warnings.iter().find(|warning| warning.line == line)?.column),
+    };
     let lines = text
         .split('\n')
         .zip(1..)
-        .map(|(line, number)| segments(line, number, &errors))
+        .map(|(line, number)| segments(line, first_column(number)))
         .collect();
     EditorView {
         errors,
+        warnings,
         has_initial_logs,
         lines,
     }
 }
 
-/// Splits the line with this 1-based `number` around the token of its first error, if it has one.
-fn segments(line: &str, number: u32, errors: &[ParseError]) -> Vec<Segment> {
-    let Some(error) = errors.iter().find(|error| error.line == number) else {
+/// Splits `line` around the token at the 1-based `column`, if there is one to mark.
+fn segments(line: &str, column: Option<u32>) -> Vec<Segment> {
+    let Some(column) = column else {
         return vec![Segment::plain(line)];
     };
 
-    let Range { start, end } = token_range(line, error.column);
+    let Range { start, end } = token_range(line, column);
     let marked = if start == end { " " } else { &line[start..end] };
     vec![
         Segment::plain(&line[..start]),
@@ -174,6 +187,17 @@ mod tests {
         let impossible = editor("servers 3\nlog 1: 1 1\nlog 2: 1 2\nlog 3: 1 3\n");
         assert!(labels::status(&impossible).contains("does not prove"));
         assert_eq!(labels::status(&editor("servers 3\n")), "No errors.");
+    }
+
+    #[test]
+    fn a_semicolon_in_a_value_is_pointed_out() {
+        let text = "servers 3\nat 1s write x=1;\nat 2s write y=\"2;\" # z=3;\n";
+        assert_eq!(error_segments(text), ["1;"]);
+        assert_eq!(
+            labels::status(&editor(text)),
+            "No errors, but check line 2, column 15: the semicolon is part of “1;”; remove it, or \
+             add quotes to keep it."
+        );
     }
 
     #[test]

@@ -5,7 +5,7 @@
 mod state;
 
 use js_sys::{Array, Error, Object, Reflect};
-use raftworks_scenario::{ParseError, parse_action};
+use raftworks_scenario::ParseError;
 use raftworks_sim::{Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::timeline::Speed;
 use serde::Serialize;
@@ -132,7 +132,8 @@ const METHODS: &[(&str, Method)] = &[
 
 /// Parses and performs an action. Returns `null`, or an [`ApiError`].
 fn act(player: &Player, source: &JsValue) -> Result<JsValue, JsValue> {
-    let action = match parse_action(&string_argument(source, "the action")?) {
+    let text = string_argument(source, "the action")?;
+    let action = match player.with(|run, _| run.scenario().parse_action(&text)) {
         Ok(action) => action,
         Err(error) => return to_js(&ApiError::from(error)),
     };

@@ -222,7 +222,9 @@ fn error_list(state: &EditorState, view: &EditorView) -> Html {
     let count = view.errors.len();
     html! {
         <ul class="editor-errors" data-part="editor-errors">
-            if count == 0 {
+            if !view.warnings.is_empty() {
+                <li>{ labels::status(view) }</li>
+            } else if count == 0 {
                 <li class="holds">{ "\u{2713} " }{ labels::status(view) }</li>
             }
             { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_labs::experiment::variant::{
     OverrideError, ScenarioVariant, SweepParameter, sets_seed,
 };
-use raftworks_scenario::Scenario;
+use raftworks_scenario::{Scenario, lines};
 use raftworks_sim::Setting;
 
 use super::BenchArguments;
@@ -55,7 +55,7 @@ fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
     // The overrides are parsed as extra lines after the scenario's own.
     let overrides = &invalid.overrides;
     let mut error = *invalid.error.clone();
-    error.line = error.line.saturating_sub(text.lines().count() as u32);
+    error.line = error.line.saturating_sub(lines(text).count() as u32);
     if error.line == 0 {
         // The error is in one of the scenario's lines, which are valid without the overrides.
         let problem = error.message();
@@ -75,7 +75,7 @@ fn reject_seed(option: &str, overrides: &[String]) -> Result<(), String> {
 
 /// Warns about per-server settings that take precedence over the cluster-wide ones in `overrides`.
 fn warn_about_shadowing(scenario: &Scenario, overrides: &[String]) {
-    let lines = overrides.join(";");
+    let lines = overrides.join(";").to_ascii_lowercase();
     for &(id, custom) in &scenario.cluster.options.overrides {
         let shadowing = custom.to_string();
         let is_shadowed = |line| setting_name(line) == setting_name(&shadowing);

@@ -41,6 +41,8 @@ use crate::scenarios;
 pub const VERSION: &str = "3";
 /// The format version of a link that has no captions of its own, which older sites can open too.
 const PLAIN_VERSION: &str = "2";
+/// The start of every link that Share makes, up to the point from which a digest must follow.
+const LINK_STARTS: [&str; 2] = ["v=2&engine", "v=3&engine"];
 /// Name of the parameter that stands for a recording, as in `#recording=noraft-0.4.0`.
 pub const RECORDING_PARAMETER: &str = "recording";
 /// The value of [`RECORDING_PARAMETER`] for a recording that is not a built-in example. A link
@@ -292,16 +294,25 @@ pub fn encode_run(run: &Run, source: &ScenarioSource, time_us: u64) -> Option<St
 ///
 /// Returns a [`LinkError`] if the link is too long, truncated, malformed or of an unknown version.
 pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
-    let pairs = pairs(fragment.trim_start_matches('#'))?;
-    let captions = match value(&pairs, "v") {
-        Some(PLAIN_VERSION) => None,
-        Some(VERSION) => Some(decode_captions(&pairs)?),
-        Some(version) => {
-            return Err(LinkError::UnknownVersion {
-                version: shorten(version),
-            });
-        }
-        None => return Err(LinkError::Missing { name: "v" }),
+    let fragment = fragment.trim_start_matches('#');
+    if !fragment.is_empty() && LINK_STARTS.iter().any(|start| start.starts_with(fragment)) {
+        return Err(LinkError::Truncated);
+    }
+
+    let pairs = pairs(fragment)?;
+    let version = value(&pairs, "v").ok_or(LinkError::Missing { name: "v" })?;
+    if version != PLAIN_VERSION && version != VERSION {
+        return Err(LinkError::UnknownVersion {
+            version: shorten(version),
+        });
+    }
+
+    // The parameter in which a link was cut off is invalid too, so this check comes first.
+    let provenance = decode_provenance(&pairs)?;
+    let captions = if version == VERSION {
+        Some(decode_captions(&pairs)?)
+    } else {
+        None
     };
 
     let (source, scenario) = source(&pairs)?;
@@ -312,7 +323,7 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
         time_us: number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0),
         actions: decode_actions(&pairs)?,
         captions,
-        provenance: decode_provenance(&pairs)?,
+        provenance,
     })
 }
 
@@ -487,6 +498,21 @@ mod tests {
     }
 
     #[test]
+    fn a_link_that_was_cut_off_anywhere_says_so() {
+        let link = "v=3&engine=0.1.0&text=servers+3%0Aat+1s+crash+1&seed=1&at=9&time=5\
+                    &do=1+at+1s+submit+write+x%3D1&say=at+1s+event+1+caption+%22A%22\
+                    &digest=0123456789abcdef";
+        assert!(decode(link).is_ok());
+        for length in 1..link.len() {
+            assert_eq!(
+                decode(&link[..length]),
+                Err(LinkError::Truncated),
+                "{length}"
+            );
+        }
+    }
+
+    #[test]
     fn punctuation_that_belongs_to_a_value_is_kept() {
         let link = decode("v=2&text=title+%22Done.%22+%23+(a+comment).").unwrap();
         let text = "title \"Done.\" # (a comment).".to_owned();
@@ -517,7 +543,7 @@ mod tests {
         assert!(error_message("v=1&scenario=leader-crash").contains("version \u{201c}1\u{201d}"));
         assert!(error_message("v=4&scenario=leader-crash").contains("version \u{201c}4\u{201d}"));
         assert!(error_message("scenario=leader-crash").contains("\u{201c}v\u{201d} is missing"));
-        assert!(error_message("v=2").contains("\u{201c}scenario\u{201d} is missing"));
+        assert!(error_message("v=2&seed=1").contains("\u{201c}scenario\u{201d} is missing"));
         assert!(
             error_message("v=2&scenario=nothing").contains("one of consensus, leader-election")
         );

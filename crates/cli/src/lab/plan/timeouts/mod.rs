@@ -11,7 +11,8 @@ use raftworks_labs::failover::cluster::{Cluster, HEARTBEAT_RANGE_US, LATENCY_RAN
 use raftworks_labs::failover::etcd::{EtcdTimers, MAX_ELECTION_TIMEOUT_MS, MIN_HEARTBEATS};
 use raftworks_labs::failover::leader_crash::{CRASHES, TimeoutRange};
 use raftworks_labs::failover::timeout_advice::TimeoutSearch;
-use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule, parse_time};
+use raftworks_labs::form::parse::with_mistake;
+use raftworks_scenario::{Directive, Mistake, Scenario, ScenarioStep, Schedule, parse_time_range};
 use raftworks_sim::notation::DisplayMicros;
 use raftworks_sim::{Action, DiskFault, Fault, Time};
 use report::TimeoutPlan;
@@ -80,17 +81,15 @@ fn parse_timeout(text: &str) -> Result<CurrentTimeout, String> {
     if let Ok(ms) = text.parse() {
         return Ok(CurrentTimeout::EtcdMs(ms));
     }
-    if let Some((min, max)) = text.split_once("..")
-        && let (Some(Time(min_us)), Some(Time(max_us))) = (parse_time(min), parse_time(max))
-        && 0 < min_us
-        && min_us <= max_us
+    if let Some((Time(min_us), Time(max_us))) = parse_time_range(text)
+        && min_us > 0
     {
         return Ok(CurrentTimeout::Range((min_us, max_us)));
     }
 
     let expected = "expected a range of durations, such as 150ms..300ms, or etcd's number of \
                     milliseconds, such as 1000";
-    Err(expected.to_owned())
+    Err(with_mistake(expected, Mistake::in_time(text)))
 }
 
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
