@@ -67,12 +67,16 @@ pub(super) fn possible_commands(world: &ScenarioWorld, buttons: Vec<Button>) -> 
     buttons
         .into_iter()
         .filter(|button| refusal(world, &button.actions).is_none())
-        .map(|button| CommandItem {
-            name: button.label,
-            keywords: button.keywords,
-            shortcut: button.shortcut,
-            category: CommandCategory::Action,
-            command: UiCommand::Act(button.actions),
-        })
+        .map(button_command)
         .collect()
+}
+
+pub(super) fn button_command(button: Button) -> CommandItem {
+    CommandItem {
+        name: button.label,
+        keywords: button.keywords,
+        shortcut: button.shortcut,
+        category: CommandCategory::Action,
+        command: UiCommand::Act(button.actions),
+    }
 }

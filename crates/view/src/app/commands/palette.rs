@@ -3,7 +3,7 @@
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{Action, Rule, ServerId, Setting};
 
-use super::context_menu::{possible_commands, selection_buttons};
+use super::context_menu::{button_command, possible_commands, selection_buttons};
 use super::{CommandCategory, CommandItem, UiCommand, global_commands};
 use crate::app::state::{Tab, UiChange};
 use crate::controls::pickers;
@@ -15,6 +15,9 @@ use crate::{describe, scenarios, t};
 /// Returns every command that the palette can offer for the current state of `run` and `selection`.
 ///
 /// `labs` supplies the commands of the labs, which are defined outside this crate.
+///
+/// A server's commands may have no effect now. Finding out takes a copy of the cluster for each, so
+/// [`search`](super::search) tries only those that it is about to list.
 pub fn all_commands(
     run: &Run,
     selection: Selection,
@@ -51,11 +54,13 @@ pub fn all_commands(
 
 /// Returns the commands for `server`, with labels that name it, such as "Crash: S2".
 fn server_commands(world: &ScenarioWorld, server: ServerId) -> Vec<CommandItem> {
-    let mut items = possible_commands(world, selection_buttons(world, Selection::Server(server)));
-    for item in &mut items {
+    let mut items = Vec::new();
+    for button in selection_buttons(world, Selection::Server(server)) {
+        let mut item = button_command(button);
         item.name = t!("command-to-server", command = item.name, server);
         // A shortcut acts on the selection, which may be another server.
         item.shortcut = "";
+        items.push(item);
     }
     items
 }
