@@ -6,7 +6,7 @@ use std::path::Path;
 
 use raftworks_harness::Tally;
 use serde::{Deserialize, Serialize};
-use serde_json::{Deserializer, Value, json};
+use serde_json::{Value, json};
 
 use super::failure::FuzzFailure;
 use super::run_seed::SeedResult;
@@ -172,8 +172,8 @@ fn holds_results(path: &Path) -> Result<bool, String> {
         return Ok(true);
     }
     // Another tool may have rewritten the lines.
-    let first = Deserializer::from_str(&start).into_iter::<Value>().next();
-    Ok(matches!(first, Some(Ok(record)) if record["fuzz"].is_u64()))
+    let first = start.trim_start().lines().next().unwrap_or_default();
+    Ok(serde_json::from_str::<Value>(first).is_ok_and(|record| record["fuzz"].is_u64()))
 }
 
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {

@@ -165,7 +165,7 @@ mod tests {
 
     #[test]
     fn text_matches_however_it_is_spaced_and_quoted() {
-        let scenario = "servers 3\nat 1s write x=4\nat 1500ms write x=5\nat 1600ms latency 250us\n";
+        let scenario = "servers 3\nat 1s write x=4\nat 1500ms write x=5\nat 1600ms set all -> all latency 250us\n";
         let run = run_of(scenario, 2_000_000);
         for (shown, typed) in [
             ("x = 4", &["x=4", "X =4", "x\u{a0}=\u{a0}4"][..]),
