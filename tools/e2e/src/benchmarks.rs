@@ -39,6 +39,7 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     browser.load(&server.url(EXPLORE))?;
     browser.wait_ready()?;
     bench_editor(&browser)?;
+    bench_cluster_sizes(&browser, &server)?;
 
     for (servers, until_us) in [(5, 2_000_000), (9, 20_000_000)] {
         browser.load(&server.url(EXPLORE))?;
@@ -77,6 +78,14 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     Ok(())
 }
 
+/// Runs only the benchmarks of the search and Undo.
+pub(crate) fn print_costs(dist: &Path) -> TestResult {
+    let server = TestServer::start(dist)?;
+    let driver = WebDriver::start(BrowserKind::Chromium)?;
+    let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
+    bench_cluster_sizes(&browser, &server)
+}
+
 /// Returns the time to first contentful paint in milliseconds with a cold cache, as the median over
 /// five idle, freshly started browsers.
 fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
@@ -109,6 +118,22 @@ fn bench_editor(browser: &Browser<'_>) -> TestResult {
     for task in ["open", "format", "load"] {
         let time_ms = times[task].as_f64().ok_or("the editor was not measured")?;
         print_result(&format!("editor, {task} 2,000 lines"), time_ms, "ms");
+    }
+    Ok(())
+}
+
+/// Measures how long the search and Undo block the page, up to the largest cluster.
+fn bench_cluster_sizes(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    for servers in [5, 50, 100] {
+        browser.load(&server.url(EXPLORE))?;
+        browser.wait_ready()?;
+
+        let script = include_str!("scripts/bench_cluster_size.js");
+        let times = browser.run_with(script, &json!([servers]))?;
+        for task in ["search", "undo"] {
+            let time_ms = times[task].as_f64().ok_or("the task was not measured")?;
+            print_result(&format!("{task}, {servers} servers"), time_ms, "ms");
+        }
     }
     Ok(())
 }

@@ -74,7 +74,11 @@ enum Command {
     /// Check that the README's screenshots match the playground
     CheckReadme,
     /// Run the browser benchmarks
-    Figures,
+    Figures {
+        /// Measure only the search and Undo, in clusters of several sizes
+        #[arg(long)]
+        costs: bool,
+    },
     /// Measure how long the tests of the Build tab take
     BuildTab,
 }
@@ -101,7 +105,8 @@ fn main() -> ExitCode {
             width,
             ..
         } => screenshots::take(&arguments.dist, into, filter, *width),
-        Command::Figures => benchmarks::print(&arguments.dist),
+        Command::Figures { costs: true } => benchmarks::print_costs(&arguments.dist),
+        Command::Figures { costs: false } => benchmarks::print(&arguments.dist),
         Command::BuildTab => build_tab::print_benchmarks(&arguments.dist),
     };
 

@@ -4,9 +4,9 @@
 
 use std::process::Command;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 
-use super::mutants;
+use super::{costs, mutants};
 use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
@@ -29,6 +29,15 @@ pub(crate) struct BenchArguments {
     /// Measure only how long the tests of the Build tab take
     #[arg(long, conflicts_with_all = ["libraries", "adapters"])]
     build_tab: bool,
+    /// Measure only how the cost of some commands grows with their input
+    #[arg(long, value_name = "WHERE", conflicts_with_all = ["libraries", "adapters", "build_tab"])]
+    costs: Option<FrontEnd>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum FrontEnd {
+    Cli,
+    Playground,
 }
 
 /// Runs `cargo xtask bench`.
@@ -39,6 +48,11 @@ pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
         compare_libraries()
     } else if arguments.build_tab {
         playground::ensure_built().and_then(|()| build_tab())
+    } else if let Some(front_end) = arguments.costs {
+        match front_end {
+            FrontEnd::Cli => costs::print(),
+            FrontEnd::Playground => playground::ensure_built().and_then(|()| playground_costs()),
+        }
     } else {
         run_benchmarks()
     }
@@ -49,11 +63,17 @@ fn run_benchmarks() -> TaskResult {
     let mut events = cargo(&["run", "--profile=dist", "--quiet"]);
     events.args(["--package", "raftworks-scenario", "--example", "events"]);
     run_command(&mut events)?;
+    costs::print()?;
 
     playground::build()?;
     size::print()?;
     run_command(playground::end_to_end(Browser::Chromium)?.arg("figures"))?;
     build_tab()
+}
+
+/// Measures the search and Undo in clusters of several sizes.
+fn playground_costs() -> TaskResult {
+    run_command(playground::end_to_end(Browser::Chromium)?.args(["figures", "--costs"]))
 }
 
 /// Measures how long the Build tab takes to fail each typical bug, and to pass each solution.
@@ -88,9 +108,11 @@ pub(crate) fn compile() -> TaskResult {
     run_command(check.env("RUSTFLAGS", format!("{MADSIM_FLAGS} -Dwarnings")))
 }
 
-/// Fails if the core needs more instructions, messages or allocations than its budgets allow.
+/// Fails if the core needs more instructions, messages or allocations than its budgets allow, or
+/// the CLI more instructions or memory.
 pub(crate) fn check_budgets() -> TaskResult {
-    run_package("bench", &["--budgets".to_owned()])
+    run_package("bench", &["--budgets".to_owned()])?;
+    costs::check_budgets()
 }
 
 pub(super) fn run_package(package: &str, arguments: &[String]) -> TaskResult {

@@ -91,7 +91,7 @@ fn packaging_steps() -> Vec<Step> {
         Step::new("benchmarks", "the benchmarks compile", bench::compile).needs(&[ReferenceRust]),
         Step::new(
             "budgets",
-            "the core's instructions and allocations per commit",
+            "the core's instructions and allocations per commit, and the CLI's costs",
             bench::check_budgets,
         )
         .needs(&[VALGRIND, ReferenceRust]),
