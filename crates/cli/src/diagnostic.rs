@@ -3,7 +3,9 @@
 //! Like every error message in this crate, the results lack the `error: ` prefix, which
 //! [`crate::output::error`] adds.
 
+use std::io;
 use std::ops::RangeInclusive;
+use std::path::Path;
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_scenario::{Expected, ParseError, SyntaxElement, lines};
@@ -121,11 +123,9 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
     .render()
 }
 
-/// Prints the warnings about the valid scenario `text`, which came from `origin`.
-pub(crate) fn warn_about_slips(origin: &str, text: &str) {
-    for warning in raftworks_scenario::warnings(text) {
-        crate::output::warning(&format!("{origin}, {warning}"));
-    }
+/// Formats an I/O error, such as `cannot read a.raft: Permission denied`.
+pub(crate) fn io_error(verb: &str, path: &Path, error: &io::Error) -> String {
+    format!("cannot {verb} {}: {error}", path.display())
 }
 
 /// Appends a `help:` line to an error that has no source position.

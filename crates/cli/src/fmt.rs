@@ -7,7 +7,9 @@ use clap::Args;
 use raftworks_harness::replace_file;
 use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 
-use crate::input::{self, STANDARD_INPUT, TextFile, io_error};
+use crate::STANDARD_INPUT;
+use crate::diagnostic::io_error;
+use crate::input::{self, TextFile};
 use crate::output::{self, ERROR, SUCCESS, counted, print, print_data, verdict};
 
 #[derive(Args)]

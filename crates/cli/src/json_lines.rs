@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
-use crate::diagnostic::Diagnostic;
-use crate::input::{self, STANDARD_INPUT, io_error};
+use crate::STANDARD_INPUT;
+use crate::diagnostic::{Diagnostic, io_error};
+use crate::input;
 
 pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
 

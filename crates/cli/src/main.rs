@@ -37,6 +37,9 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use crate::progress::with_spinner;
 
+/// The file name that selects standard input.
+const STANDARD_INPUT: &str = "-";
+
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -6,8 +6,8 @@ use raftworks_harness::write_numbered;
 use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
 
-use crate::diagnostic::{Diagnostic, with_help};
-use crate::input::{self, TextFile, io_error};
+use crate::diagnostic::{Diagnostic, io_error, with_help};
+use crate::input::{self, TextFile};
 
 /// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {

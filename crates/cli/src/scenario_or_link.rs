@@ -11,7 +11,7 @@ use raftworks_sim::Time;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError};
 
-use crate::diagnostic::{Diagnostic, parse_error, warn_about_slips, with_help};
+use crate::diagnostic::{Diagnostic, parse_error, with_help};
 use crate::input;
 use crate::output::warning;
 
@@ -47,7 +47,7 @@ impl RunSourceArguments {
             return open_link(link);
         }
 
-        let file = self.file().unwrap_or(Path::new(input::STANDARD_INPUT));
+        let file = self.file().unwrap_or(Path::new(crate::STANDARD_INPUT));
         let scenario = Arc::new(input::scenario(file)?);
         let seed = self.seed.unwrap_or(scenario.seed);
         Ok((Run::new(scenario, seed), None))
@@ -65,7 +65,7 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
     let link = share_link::decode(fragment).map_err(explain)?;
     let mut run = link.unplayed_run().map_err(explain)?.without_checkpoints();
     run.seek(link.moment);
-    warn_about_slips("--link (scenario)", link.source.text());
+    input::warn_about_slips("--link (scenario)", link.source.text());
     if let Some(engine) = link.mismatched_version(&run) {
         warning(&format!(
             "this link was made with Raftworks {engine}, and the replay differs from the original run"

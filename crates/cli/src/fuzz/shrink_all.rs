@@ -9,7 +9,7 @@ use raftworks_harness::write_numbered;
 use super::failure::FuzzFailure;
 use super::run_seed::FuzzSource;
 use super::shrink;
-use crate::input::io_error;
+use crate::diagnostic::io_error;
 use crate::output::{status, warning};
 
 /// Shrinks the first failure with each key and writes the scenarios to `dir`.

@@ -11,7 +11,7 @@ use raftworks_go::{LabOptions, Package, Program, Toolchain};
 use raftworks_harness::wrap;
 pub(crate) use test_runner::{TestArguments, test};
 
-use crate::input::io_error;
+use crate::diagnostic::io_error;
 use crate::output::{Inputs, SUCCESS, print_data, status, warning, write_file};
 use crate::program::shell_quote;
 

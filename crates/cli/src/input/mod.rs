@@ -2,7 +2,6 @@
 
 mod text_file;
 
-use std::io;
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -10,10 +9,10 @@ use raftworks_harness::shell_quote;
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
 use raftworks_sim::{PROTECTIONS, Protection};
-pub(crate) use text_file::{STANDARD_INPUT, TextFile, name};
+pub(crate) use text_file::{TextFile, name};
 
-use crate::built_in;
-use crate::diagnostic::{self, warn_about_slips, with_help};
+use crate::diagnostic::{self, with_help};
+use crate::{STANDARD_INPUT, built_in, output};
 
 /// The name of Python in the commands that we suggest. Windows often has no `python3`.
 pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
@@ -119,9 +118,11 @@ pub(crate) fn fingerprint(text: &str) -> u64 {
     })
 }
 
-/// Formats an I/O error, such as `cannot read a.raft: Permission denied`.
-pub(crate) fn io_error(verb: &str, path: &Path, error: &io::Error) -> String {
-    format!("cannot {verb} {}: {error}", path.display())
+/// Prints the warnings about the valid scenario `text`, which came from `origin`.
+pub(crate) fn warn_about_slips(origin: &str, text: &str) {
+    for warning in raftworks_scenario::warnings(text) {
+        output::warning(&format!("{origin}, {warning}"));
+    }
 }
 
 /// Formats a syntax error in the scenario file `path`.

@@ -7,10 +7,7 @@ use std::path::Path;
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
-use crate::progress;
-
-/// The file name that selects standard input.
-pub(crate) const STANDARD_INPUT: &str = "-";
+use crate::{STANDARD_INPUT, progress};
 
 /// The decoded contents of a file, or of standard input for `-`.
 pub(crate) struct TextFile {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use raftworks_harness::replace_file;
 
-use crate::input::io_error;
+use crate::diagnostic::io_error;
 use crate::progress;
 
 /// Creates or replaces a file. If that fails, the old file is unchanged.

@@ -6,8 +6,8 @@ use std::{env, fs};
 
 use same_file::Handle;
 
+use crate::STANDARD_INPUT;
 use crate::diagnostic::with_help;
-use crate::input::STANDARD_INPUT;
 
 /// The files that Go reads in a package's directory or above it, besides the source code.
 const GO_MODULE_FILES: [&str; 3] = ["go.mod", "go.sum", "go.work"];

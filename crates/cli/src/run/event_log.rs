@@ -8,7 +8,7 @@ use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Event;
 
 use super::events::{self, caption_count, json_line};
-use crate::input::io_error;
+use crate::diagnostic::io_error;
 
 /// The file that `--events` names.
 pub(super) struct EventLog<'a> {

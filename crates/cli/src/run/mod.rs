@@ -35,8 +35,8 @@ use raftworks_sim::Time;
 use raftworks_view::explain::run_history::RunHistory;
 use raftworks_view::scenarios::challenges;
 
+use crate::STANDARD_INPUT;
 use crate::built_in;
-use crate::input::STANDARD_INPUT;
 use crate::output::{self, Inputs, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
 use crate::run::event_log::EventLog;

@@ -14,7 +14,7 @@ use raftworks_sim::external::NodeErrorKind;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
-use crate::input::STANDARD_INPUT;
+use crate::STANDARD_INPUT;
 use crate::program;
 use crate::recording_file::{playable, write_recording};
 

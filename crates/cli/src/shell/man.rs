@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Command};
 
-use crate::input::io_error;
+use crate::diagnostic::io_error;
 use crate::output::SUCCESS;
 
 #[derive(Args)]

@@ -11,8 +11,8 @@ use raftworks_stages::explain::SourceLanguage;
 use raftworks_stages::task::{Task, with_missing_stubs};
 use raftworks_view::describe::capitalize;
 
-use crate::diagnostic::with_help;
-use crate::input::{PYTHON, io_error, refuse_link};
+use crate::diagnostic::{io_error, with_help};
+use crate::input::{PYTHON, refuse_link};
 use crate::output::{SUCCESS, print};
 use crate::program::shell_quote;
 

@@ -319,7 +319,10 @@ mod tests {
 
         let swept = |text, line| {
             let variants = SweepParameter::parse(line).unwrap().variants(text).unwrap();
-            Vec::from_iter(variants.into_iter().map(|variant| variant.scenario))
+            variants
+                .into_iter()
+                .map(|variant| variant.scenario)
+                .collect::<Vec<_>>()
         };
         assert_eq!(
             swept(typed, "Client near S2 Every 1 ms, 2 ms"),

@@ -155,7 +155,7 @@ mod tests {
         let sparse = full.fork().with_sparse_checkpoints();
         let none = full.fork().without_checkpoints();
 
-        let mut runs = [full, sparse, none];
+        let mut runs = [Box::new(full), Box::new(sparse), Box::new(none)];
         for moment in [3_000, 30_000, 25_000, 4_000, 21_000] {
             for run in &mut runs {
                 run.seek(moment);
@@ -163,6 +163,6 @@ mod tests {
             let [full, sparse, none] = runs.each_ref().map(|run| run.world().digest());
             assert_eq!([sparse, none], [full, full], "at {moment}");
         }
-        assert_eq!(runs.each_ref().map(count), [16, 6, 1]);
+        assert_eq!(runs.map(|run| count(&run)), [16, 6, 1]);
     }
 }

@@ -179,7 +179,7 @@ impl FuzzTotals {
         value["duplicates"] = json!(self.duplicates);
         value["events"] = json!(self.events);
         value["digest"] = json!(format!("{:016x}", self.digest));
-        value["failures"] = json!(Vec::from_iter(self.failures()));
+        value["failures"] = json!(self.failures().collect::<Vec<_>>());
 
         // The tally stores each missed check with the number of seeds from which it is worth
         // reporting. That total is now final, so keep just the names that reach it.

@@ -173,7 +173,6 @@ mod tests {
                 "becomes leader",
                 &["becomes  leader", "becomes\u{a0}leader"],
             ),
-            ("'s vote", &["’s vote"]),
             ("250", &["250us", "250 µs", "250\u{3bc}s"]),
         ] {
             let mut cursor = run.cursor_at(0);
@@ -185,6 +184,8 @@ mod tests {
                 assert_eq!(find(&run, with_text(text)), expected, "{text}");
             }
         }
+
+        assert_eq!(searchable("S1’s “x”"), searchable("s1's \"x\""));
 
         // Words are not joined.
         assert!(!find(&run, with_text("term 1")).is_empty());
