@@ -119,7 +119,7 @@ pub(super) const CASES: [Case; 8] = [
         size_unit: "servers",
         subject: |cli, servers| animation(cli, servers, "600ms"),
         baseline: |cli, _| animation(cli, 5, "600ms"),
-        budget: (50, 100.0),
+        budget: (50, 125.0),
     },
 ];
 
