@@ -5,8 +5,6 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::Page;
 
-const RECORDING: &str = include_str!("../../docs/recordings/noraft-0.4.0.raftrec");
-
 /// Drops a file on the page, and waits until the page has read it. `part` is a JavaScript
 /// expression for its contents.
 pub(crate) async fn drop_part(page: &Page, name: &str, part: &str) {
@@ -56,17 +54,6 @@ async fn a_scenario_with_a_byte_order_mark_opens() {
         drop_bytes(&page, "a.raft", &bytes).await;
         assert_eq!(page.count(".cluster .server"), 3);
         page.wait_for_text("Café 🙂").await;
-    }
-}
-
-#[wasm_bindgen_test]
-async fn a_recording_with_a_byte_order_mark_opens() {
-    for bytes in marked(RECORDING) {
-        let page = explore().await;
-        drop_bytes(&page, "a.txt", &bytes).await;
-        page.advance_until(|| page.count("[data-part=recording]") > 0)
-            .await;
-        assert!(page.shows("noraft 0.4.0"));
     }
 }
 

@@ -109,7 +109,12 @@ fn drop_file(browser: &Browser<'_>, target: &str, name: &str, text: &str) -> Tes
 }
 
 /// Drops a file whose `contents` are a string or an array of bytes.
-fn drop_contents(browser: &Browser<'_>, target: &str, name: &str, contents: &Value) -> TestResult {
+pub(super) fn drop_contents(
+    browser: &Browser<'_>,
+    target: &str,
+    name: &str,
+    contents: &Value,
+) -> TestResult {
     let script = format!(
         r"{PRELUDE}
         const [name, contents] = arguments;

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use super::code::drop_contents;
 use super::element::script;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
@@ -9,6 +10,7 @@ use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test("a_dropped_recording_plays_read_only", RUN, dropped),
+    test("a_recording_opens_as_windows_saves_it", RUN, windows_file),
     test("a_bad_recording_leaves_the_run_unchanged", RUN, bad_file),
     test("a_recording_shows_what_its_test_reported", RUN, reported),
     test("a_recording_example_has_a_link", "index.html", example),
@@ -95,6 +97,26 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         );";
     browser.wait("the notice", has_notice)?;
     check_eq("the user's run after a reload", browser.digest()?, own)
+}
+
+fn windows_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let text = format!("\u{feff}{}", RECORDING.replace('\n', "\r\n"));
+    let mut digests = Vec::new();
+    for bytes in [
+        RECORDING.as_bytes().to_vec(),
+        text.as_bytes().to_vec(),
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+    ] {
+        drop_contents(browser, "document.body", "bug.txt", &json!(bytes))?;
+        browser.wait("the recording", IS_OPEN)?;
+        digests.push(browser.digest()?);
+        browser.click("[data-command=close-recording]")?;
+        browser.wait("Explore", IS_CLOSED)?;
+    }
+
+    digests.dedup();
+    check_eq("the different digests", digests.len(), 1)
 }
 
 fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
