@@ -321,7 +321,7 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let has_message = r"
         return document
             .querySelector('[data-part=scenario-error]')
-            ?.innerText.includes('2000000 bytes');";
+            ?.innerText.includes('a.raft is too large');";
     browser.wait("the error message", has_message)?;
     check_eq(
         "the text after a rejected file",
