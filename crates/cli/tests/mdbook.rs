@@ -70,7 +70,8 @@ fn a_block_becomes_a_player_with_a_poster() {
         "<img src=\"data:image/svg+xml",
         "alt=\"It leads.\"",
         "<code class=\"language-python\">servers 3&#10;</code></pre>\n",
-        "import(\"../../raft-playground.js\");",
+        "path_to_root : \"../\", location);",
+        "import(new URL(\"../raft-playground.js\", root));",
     ] {
         assert!(content.contains(part), "{part} is not in\n{content}");
     }

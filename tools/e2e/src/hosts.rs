@@ -26,6 +26,8 @@ pub(crate) enum WebHost {
     Site,
     /// The site without any Content Security Policy, so that only escaping protects it.
     Unprotected,
+    /// The site on a server that does not know the media type of WebAssembly, such as nginx 1.20.
+    NoWasmType,
     /// A copy of the package, with a strict Content Security Policy and without CORS.
     Package,
     /// A copy of the package on a cross-origin isolated site, with CORS.
@@ -53,6 +55,7 @@ impl WebHost {
     pub(crate) fn from_path(path: &str) -> (WebHost, &str) {
         match path.split_once('/') {
             Some(("unprotected", rest)) => (WebHost::Unprotected, rest),
+            Some(("no-wasm-type", rest)) => (WebHost::NoWasmType, rest),
             Some(("raft-playground", rest)) => (WebHost::Package, rest),
             Some(("isolated", rest)) => (WebHost::Isolated, rest),
             Some(("frames-denied", rest)) => (WebHost::FramesDenied, rest),
@@ -84,6 +87,7 @@ impl WebHost {
             )],
             WebHost::Cdn => &[CORS, ("X-Content-Type-Options", "nosniff")],
             WebHost::Package
+            | WebHost::NoWasmType
             | WebHost::TrailingSlash
             | WebHost::LostSubpath
             | WebHost::Blank
@@ -141,7 +145,7 @@ impl HostedFiles {
                 let policy = "http-equiv=\"Content-Security-Policy\"";
                 return Some(page.replace(policy, "name=\"disabled\"").into());
             }
-            WebHost::Site | WebHost::Unprotected => self.site.clone(),
+            WebHost::Site | WebHost::Unprotected | WebHost::NoWasmType => self.site.clone(),
             WebHost::TrailingSlash if path == "embed/index.html" => {
                 return self.read(WebHost::Package, "embed.html");
             }

@@ -111,6 +111,7 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
 
     let kind = match mime(path) {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
+        "application/wasm" if host == WebHost::NoWasmType => "application/octet-stream",
         kind => kind,
     };
     let mut response = Response::builder().header("Content-Type", kind);

@@ -140,22 +140,35 @@ fn process(chapter: &Chapter<'_>, path: &str, player: &str) -> Result<String, St
     output.push_str(&chapter.text[copied..]);
 
     if has_player {
-        output.push_str(&loader(&script_url(path, player)));
+        output.push_str(&loader(path, player));
     }
     Ok(output)
 }
 
-/// Returns the script that loads the element from `url`. The print page keeps the still images.
+/// Returns the script that loads the element for the chapter at `path`. The print page keeps the
+/// still images.
 ///
-/// It is `async`, so that it does not wait for mdBook's own scripts.
-fn loader(url: &str) -> String {
-    let url = escape::script_string(url);
+/// It is `async`, so that it does not wait for mdBook's own scripts. mdBook copies the first
+/// chapter to `index.html`, so only the page knows the way to the book's root, unless its theme
+/// leaves out `path_to_root`.
+fn loader(path: &str, player: &str) -> String {
+    let path = path.replace('\\', "/");
+    let to_root = escape::script_string(&"../".repeat(path.matches('/').count()));
+    let chapter = escape::script_string(&escape::url_path(&path));
+    let separator = if player.is_empty() { "" } else { "/" };
+    let folder = player.trim_end_matches('/');
+    let script = escape::script_string(&format!("{folder}{separator}raft-playground.js"));
     format!(
         r#"
 
 <script type="module" async>
+const root = new URL(typeof path_to_root === "string" ? path_to_root : {to_root}, location);
 try {{
-  if (!location.pathname.endsWith("/print.html")) await import({url});
+  if (!location.pathname.endsWith("/print.html")) {{
+    for (const element of document.querySelectorAll("raft-playground[recording]"))
+      element.setAttribute("recording", new URL(element.getAttribute("recording"), new URL({chapter}, root)));
+    await import(new URL({script}, root));
+  }}
 }} catch (error) {{
   for (const element of document.querySelectorAll("raft-playground"))
     element.append(`Could not load the player: ${{error.message}}`);
@@ -194,17 +207,4 @@ fn has_include(text: &str) -> bool {
         .skip(1)
         .map(str::trim_start)
         .any(|directive| includes.iter().any(|name| directive.starts_with(name)))
-}
-
-/// Returns the URL of the element's script, as seen from the chapter at `path`.
-fn script_url(path: &str, player: &str) -> String {
-    let depth = path.matches(['/', '\\']).count();
-    let to_root = match depth {
-        _ if player.contains(':') || player.starts_with('/') => String::new(),
-        // `import` treats a specifier without a leading dot as a package name.
-        0 => "./".to_owned(),
-        _ => "../".repeat(depth),
-    };
-    let player = player.trim_end_matches('/');
-    format!("{to_root}{player}/raft-playground.js")
 }

@@ -53,7 +53,7 @@ pub(super) fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
 }
 
 /// Opens the tab on the code that removes entries, and waits for its failure.
-fn open_failure(browser: &Browser<'_>) -> TestResult {
+pub(super) fn open_failure(browser: &Browser<'_>) -> TestResult {
     open(browser, 3, &truncating())?;
     browser.click("[data-command=run-tests]")?;
     browser.wait_for("[data-brief=failure] .decisive [aria-current]")

@@ -237,9 +237,13 @@ fn build_book(site: &TempSite, cases: &[Case], server: &TestServer) -> TestResul
 pub(super) fn build_chapter(site: &TempSite, chapter: &str, server: &TestServer) -> TestResult {
     site.write("src/chapter.md", chapter)?;
     site.write("src/SUMMARY.md", "- [Hostile](chapter.md)\n")?;
+    build_mdbook(site, &server.url("unprotected/"))
+}
 
+/// Builds the book whose sources are in `site`, with `player` as that setting.
+pub(super) fn build_mdbook(site: &TempSite, player: &str) -> TestResult {
     let command = json!(format!("'{}' mdbook", raftworks()?.display()));
-    let player = json!(server.url("unprotected/"));
+    let player = json!(player);
     let config = format!("[preprocessor.raftworks]\ncommand = {command}\nplayer = {player}\n");
     site.write("book.toml", &config)?;
 

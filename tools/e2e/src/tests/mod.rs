@@ -18,6 +18,7 @@ mod first_visit;
 mod fixtures;
 mod host_pages;
 mod hostile;
+mod hosting;
 mod labs;
 mod loading;
 mod offline;
@@ -160,6 +161,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     origins::TESTS,
     embed::TESTS,
     host_pages::TESTS,
+    hosting::TESTS,
     embedding_guide::TESTS,
     labs::TESTS,
     saved_charts::TESTS,

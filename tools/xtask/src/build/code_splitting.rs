@@ -57,7 +57,22 @@ pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
     let script = std::fs::read_to_string(&glue).map_err(fail)?;
     std::fs::write(&glue, import_renamed_loader(&script)?).map_err(fail)?;
 
-    publish(parts).map_err(|error| format!("cannot copy the lazy modules: {error}"))
+    let loader = std::fs::read_to_string(parts.join(GENERATED_LOADER))
+        .map_err(|error| format!("{GENERATED_LOADER}: {error}"))?;
+    publish(parts, instantiate_from_bytes(&loader)?)
+        .map_err(|error| format!("cannot copy the lazy modules: {error}"))
+}
+
+/// Makes the loader work on a host that does not send `application/wasm`, which streaming requires.
+fn instantiate_from_bytes(loader: &str) -> TaskResult<String> {
+    let loader = loader.replace(
+        "instantiateStreaming(src,",
+        "instantiate(await (await src).arrayBuffer(),",
+    );
+    if loader.contains("Streaming") {
+        return Err(format!("{GENERATED_LOADER} streams in an unknown way"));
+    }
+    Ok(loader)
 }
 
 /// Makes wasm-bindgen's glue import [`LOADER`].
@@ -73,13 +88,12 @@ fn import_renamed_loader(glue: &str) -> TaskResult<String> {
 
 /// Copies the lazy modules under names that contain their hash, so that a tab opened before
 /// an update never loads a module of another build.
-fn publish(parts: &Path) -> std::io::Result<()> {
+fn publish(parts: &Path, mut loader: String) -> std::io::Result<()> {
     let folder = Path::new(DIST);
     for old in lazy_modules(folder)? {
         std::fs::remove_file(old)?;
     }
 
-    let mut loader = std::fs::read_to_string(parts.join(GENERATED_LOADER))?;
     for part in lazy_modules(parts)? {
         let bytes = std::fs::read(&part)?;
         let name = part.file_stem().unwrap_or_default().to_string_lossy();
