@@ -50,6 +50,8 @@ def main():
     if not students:
         sys.exit(f"{sys.argv[1]} must contain a directory for each student")
 
+    # On Windows, redirected output uses a code page, which lacks the letters of many names.
+    sys.stdout.reconfigure(encoding="utf-8")
     table = csv.writer(sys.stdout, lineterminator="\n")
     table.writerow(["student", "passed", *(f"stage {n}" for n in stages), "first problem"])
     for student in students:

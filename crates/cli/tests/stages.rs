@@ -547,7 +547,7 @@ mod python {
     #[ignore = "needs Python; run by `cargo xtask test`"]
     fn the_grading_script_tests_each_file_against_its_own_stage() {
         let _ = std::fs::remove_dir_all(temp_path(""));
-        for folder in ["ada", "bob, jr", "=1+1/stage-1.js"] {
+        for folder in ["ada", "bob, jr", "=1+1/stage-1.js", "Łukasz"] {
             std::fs::create_dir_all(temp_path(&format!("submissions/{folder}")))
                 .expect("a directory");
         }
@@ -563,6 +563,8 @@ mod python {
             .args(["--stage", "1", "--stage", "3"])
             .current_dir(temp_path(""))
             .env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"))
+            // The encoding of redirected output on Western Windows.
+            .env("PYTHONIOENCODING", "cp1252")
             .output()
             .expect("Python runs");
         let table = exits_with(0, &output);
@@ -578,7 +580,8 @@ mod python {
             [
                 ["'=1+1", "0", "missing", "missing"],
                 ["ada", "1", "passed", "failed"],
-                ["bob, jr", "1", "passed", "not_loaded"]
+                ["bob, jr", "1", "passed", "not_loaded"],
+                ["Łukasz", "0", "missing", "missing"],
             ]
         );
     }
