@@ -69,7 +69,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - uses: actions/configure-pages@v5
+      - uses: actions/configure-pages@v6
         id: pages
       # Add --with-findings only after the steps in RELEASING.md.
       - run: cargo xtask site --base-url "$BASE_URL"
@@ -114,18 +114,21 @@ jobs:
     needs: [test, npm-tests, site]
     runs-on: ubuntu-latest
     environment: release
+    permissions:
+      # npm trusts this workflow, so it needs no token.
+      id-token: write
     steps:
+      - uses: actions/setup-node@v6
+        with:
+          # Trusted publishing needs npm 11.5.1.
+          node-version: ^24.5.0
       - uses: actions/download-artifact@v7
         with:
           name: release-npm
       - name: Publish to npm's default registry
         run: |
           if [ -n "$(npm view "raft-playground@${GITHUB_REF_NAME#v}" version)" ]; then exit 0; fi
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
           npm publish "./raft-playground-${GITHUB_REF_NAME#v}.tgz"
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   github-release:
     needs: [publish-crates, publish-npm]
