@@ -6,7 +6,7 @@ spec:
   accessModes: [ReadWriteMany]
   resources:
     requests:
-      storage: 1Gi
+      storage: 5Gi
 ---
 apiVersion: batch/v1
 kind: Job
