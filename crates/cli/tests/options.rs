@@ -28,6 +28,39 @@ fn membership_plan_counts_servers_that_are_down() {
     assert_eq!(plans["one_at_a_time"][2]["fault_tolerance"], 1);
 }
 
+#[test]
+fn membership_plan_says_when_etcd_would_refuse_it() {
+    for (options, expected) in [
+        (
+            "1,2,3 --to 1,2,3,4,5 --down 3",
+            Some("etcd refuses \"add learner 4\" with 1 of 3 voters down."),
+        ),
+        (
+            "1,2,3,4,5 --to 1,2,3,4,6 --down 4,5",
+            Some("Releases of etcd before April 2026 refuse \"add learner 6\" with 1 of 4"),
+        ),
+        (
+            "1,2,3,4,5 --to 1,2,3,4,5,6 --down 4,5",
+            Some("etcd refuses \"add learner 6\" with 2 of 5"),
+        ),
+        ("1,2,3 --to 1,2,4 --down 3", None),
+        ("1,2,3,4,5 --to 1,2,3 --down 3", None),
+        ("1,2,3 --to 1,2,3,4,5", None),
+    ] {
+        let command = format!("plan quorum --voters {options}");
+        let text = stdout(&raftworks(&words(&command)));
+        let plans = json(&words(&format!("{command} --json")));
+        let refusal = plans["etcd_refusal"].as_str();
+
+        assert_eq!(text.contains("etcd"), expected.is_some(), "{text}");
+        assert_eq!(refusal.is_some(), expected.is_some(), "{options}");
+        if let Some((refusal, expected)) = refusal.zip(expected) {
+            assert!(refusal.starts_with(expected), "{refusal}");
+            assert!(text.contains(refusal), "{text}");
+        }
+    }
+}
+
 /// The simulator can remove the failed one of two voters, so the change is not impossible.
 #[test]
 fn membership_plan_requires_a_quorum_without_calling_the_change_impossible() {

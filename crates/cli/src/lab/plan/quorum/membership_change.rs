@@ -4,7 +4,7 @@ use raftworks_labs::quorum::labels::format_availability;
 use raftworks_labs::quorum::membership_plan::{
     ChangeStrategy, MembershipStep, PlanError, StepWarning, plan,
 };
-use raftworks_sim::{ConfigurationError, Members, ServerId};
+use raftworks_sim::{ConfigurationError, MemberChange, Members, Quorums, ServerId};
 use serde::Serialize;
 use serde_json::json;
 
@@ -19,6 +19,9 @@ struct PlanReport {
     /// overlap.
     one_at_a_time: Option<Vec<PlanStep>>,
     joint_consensus: Vec<PlanStep>,
+    /// Why etcd, or some of its releases, would refuse `one_at_a_time`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    etcd_refusal: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -55,17 +58,44 @@ pub(super) fn run(
         }
     };
     let one_at_a_time = match steps(ChangeStrategy::SingleServer) {
-        Ok(steps) => Some(steps.into_iter().map(plan_step).collect()),
+        Ok(steps) => Some(steps),
         Err(PlanError::InvalidConfiguration(ConfigurationError::Disjoint(_))) => None,
         Err(error) => return Err(format!("--to: {error}")),
     };
 
+    // The plan starts by removing the other voters that are down.
+    let down = to.iter().filter(|id| arguments.down().contains(id)).count();
     let report = PlanReport {
-        one_at_a_time,
+        etcd_refusal: etcd_refusal(one_at_a_time.as_deref().unwrap_or_default(), down),
+        one_at_a_time: one_at_a_time.map(|steps| steps.into_iter().map(plan_step).collect()),
         joint_consensus: joint_consensus.into_iter().map(plan_step).collect(),
     };
     let summary = "the target membership can be reached safely";
     conclude(json, &report, &format_report(&report), true, summary)
+}
+
+/// Says which step etcd's `--strict-reconfig-check` refuses while `down` voters are down.
+///
+/// etcd adds a member, even a learner, only if the running voters would be a majority with one more
+/// voter. Before April 2026, it required all voters.
+fn etcd_refusal(steps: &[MembershipStep], down: usize) -> Option<String> {
+    if down == 0 {
+        return None;
+    }
+
+    // Each later addition has more running voters, so the first one decides.
+    let (change, voters) = steps.iter().find_map(|step| match &step.change {
+        Some(change @ MemberChange::AddLearner(_)) => Some((change, step.voters)),
+        _ => None,
+    })?;
+    let subject = if voters - down < Quorums::majority(voters + 1).commit {
+        "etcd refuses"
+    } else {
+        "Releases of etcd before April 2026 refuse"
+    };
+    Some(format!(
+        "{subject} \"{change}\" with {down} of {voters} voters down. Restart or remove those first."
+    ))
 }
 
 fn plan_step(step: MembershipStep) -> PlanStep {
@@ -88,7 +118,9 @@ fn format_report(report: &PlanReport) -> String {
         None => "  Unsafe: the old and new quorums may not overlap.\n".to_owned(),
     };
     let joint = steps_table(&report.joint_consensus);
-    format!("One server at a time:\n{single}With joint consensus:\n{joint}")
+    let refusal = report.etcd_refusal.as_ref();
+    let refusal = refusal.map_or(String::new(), |sentence| format!("  {sentence}\n"));
+    format!("One server at a time:\n{single}{refusal}With joint consensus:\n{joint}")
 }
 
 fn steps_table(steps: &[PlanStep]) -> String {
