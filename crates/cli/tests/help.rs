@@ -103,6 +103,13 @@ fn completions_and_man_pages_cover_every_command() {
         assert!(page.expect("a page").contains(".TH raftworks"), "{command}");
     }
 
+    for (command, part) in [("fuzz", "[-- <COMMAND>...]"), ("new", "--lang <LANG>")] {
+        let page = std::fs::read_to_string(format!("{folder}/raftworks-{command}.1")).unwrap();
+        let (_, rest) = page.split_once(".SH SYNOPSIS").expect("a synopsis");
+        let (synopsis, _) = rest.split_once(".SH").expect("another section");
+        assert!(synopsis.replace('\\', "").contains(part), "{synopsis}");
+    }
+
     let output = raftworks(&["man", "/no/such/folder"]);
     assert_eq!(output.status.code(), Some(2));
 }
