@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use raftworks_sim::notation;
+
 /// The column at which prose is wrapped.
 const WIDTH: usize = 100;
 
@@ -25,10 +27,7 @@ pub(crate) fn write_wrapped(f: &mut fmt::Formatter<'_>, indent: &str, text: &str
 
 /// Truncates `text`, which comes from the library, to a length that a report can quote.
 pub(crate) fn shorten(text: &str) -> String {
-    match text.char_indices().nth(MAX_QUOTED_CHARS) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
+    notation::shorten(text, MAX_QUOTED_CHARS)
 }
 
 fn fill(first_indent: &str, later_indent: &str, text: &str) -> String {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use raftworks_sim::notation;
+
 use super::expected_input::Expected;
 use super::mistake::Mistake;
 
@@ -65,11 +67,7 @@ impl fmt::Display for ParseError {
 impl std::error::Error for ParseError {}
 
 pub(super) fn shorten(word: &str) -> String {
-    let mut short: String = word.chars().take(MAX_QUOTED_CHARS).collect();
-    if short.len() < word.len() {
-        short.push('\u{2026}');
-    }
-    short
+    notation::shorten(word, MAX_QUOTED_CHARS)
 }
 
 /// Terms used by other tools, each paired with the equivalent keyword.

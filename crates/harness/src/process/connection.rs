@@ -12,6 +12,7 @@ use std::thread;
 use std::time::Duration;
 
 use raftworks_sim::external::{NodeError, NodeErrorKind};
+use raftworks_sim::notation::shorten;
 use serde::Serialize;
 
 use super::stderr::StderrTail;
@@ -324,18 +325,13 @@ fn relay(
 
 /// Returns the start of `text` as one line that is safe to print.
 fn quote(text: &str) -> String {
-    let mut chars = text.trim_end().chars();
     let mut quoted = String::new();
-    for c in chars.by_ref().take(MAX_QUOTED_CHARS) {
+    for c in shorten(text.trim_end(), MAX_QUOTED_CHARS).chars() {
         if c.is_control() && c != '\t' {
             quoted.extend(c.escape_default());
         } else {
             quoted.push(c);
         }
-    }
-
-    if chars.next().is_some() {
-        quoted.push('…');
     }
     quoted
 }

@@ -4,11 +4,13 @@
 //! its parser uses the same keyword tables.
 
 mod action;
+mod excerpt;
 mod fault;
 mod keywords;
 mod settings;
 mod value;
 
+pub use excerpt::{printable, shorten};
 pub use keywords::{
     DROP_IN_FLIGHT, KEY_DISTRIBUTIONS, LIMIT_KEYWORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES,
     SELECTORS, VERBS, keyword_for, kind_keyword, verb_index,

@@ -18,26 +18,4 @@ pub mod svg;
 pub mod term_colors;
 pub mod wrap;
 
-/// Truncates `text` to `max_chars` characters, the last of which is an ellipsis if anything was
-/// removed.
-pub fn shorten(text: &str, max_chars: usize) -> String {
-    if text.chars().count() <= max_chars {
-        return text.to_owned();
-    }
-    let Some(kept) = max_chars.checked_sub(1) else {
-        return String::new();
-    };
-    let short: String = text.chars().take(kept).collect();
-    short + "…"
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn shortened_text_never_exceeds_the_limit() {
-        let shortened = [0, 1, 2, 3, 4].map(|max_chars| shorten("äöü", max_chars));
-        assert_eq!(shortened, ["", "…", "ä…", "äöü", "äöü"]);
-    }
-}
+pub use raftworks_sim::notation::shorten;

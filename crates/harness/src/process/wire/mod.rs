@@ -14,6 +14,7 @@ use raftworks_sim::external::{
     Capabilities, EntryInfo, EntryKind, LogChange, Membership, NodeError, NodeErrorKind, Opaque,
     Output, StepResult,
 };
+use raftworks_sim::notation::printable;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
@@ -186,14 +187,6 @@ pub(super) fn stack(mut reply: Object<'_>) -> Result<Vec<String>, String> {
         .take(MAX_STACK_LINES)
         .map(|line| printable(line, MAX_ERROR_CHARS))
         .collect())
-}
-
-/// Returns the start of `text`, without control characters.
-fn printable(text: &str, max_chars: usize) -> String {
-    text.chars()
-        .take(max_chars)
-        .map(|c| if c.is_control() { ' ' } else { c })
-        .collect()
 }
 
 /// Decodes the `error` field of a reply: a text, optionally followed by ` (file:line)`.

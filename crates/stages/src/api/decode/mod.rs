@@ -7,6 +7,7 @@ mod validate;
 
 use std::sync::Arc;
 
+use raftworks_sim::notation::printable;
 use raftworks_sim::{Role, ServerId};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -16,7 +17,7 @@ use super::{
     Rpc, Saved, State, Timer, Trigger,
 };
 use crate::program::{MAX_REPLY_BYTES, ProgramError};
-use validate::{MAX_NUMBER, Place, parse_command, printable, whole_number};
+use validate::{MAX_NUMBER, Place, parse_command, whole_number};
 
 pub use validate::{Expected, Invalid, Source};
 
@@ -256,7 +257,7 @@ impl Decoder {
             next_index: self.indexes(is_leader.then_some(&state["nextIndex"])),
             votes: state["votes"]
                 .as_str()
-                .map(|text| text.chars().take(MAX_TEXT_CHARS).collect()),
+                .map(|text| printable(text, MAX_TEXT_CHARS)),
             saved: None,
         })
     }

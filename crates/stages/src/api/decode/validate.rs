@@ -1,6 +1,7 @@
 //! Validates the JSON values that the learner's code produces, and describes those that are
 //! invalid.
 
+use raftworks_sim::notation::printable;
 use serde_json::Value;
 
 use crate::api::{Entry, Log};
@@ -137,20 +138,4 @@ pub(super) fn whole_number(value: &Value) -> Option<u64> {
 /// The inverse of [`command_text`](crate::api::command_text).
 pub(super) fn parse_command(value: &Value) -> Option<u64> {
     value.as_str()?.strip_prefix("cmd")?.parse().ok()
-}
-
-/// Shortens `text` and replaces its control characters, which could drive a terminal.
-pub(super) fn printable(text: &str, max_chars: usize) -> String {
-    let mut chars = text.chars().map(|character| {
-        if character.is_control() {
-            ' '
-        } else {
-            character
-        }
-    });
-    let mut shown: String = chars.by_ref().take(max_chars).collect();
-    if chars.next().is_some() {
-        shown.push('…');
-    }
-    shown
 }

@@ -1,7 +1,7 @@
 //! Formats JSON values as the fields of a row, such as `term: 1, success: true`.
 
+use raftworks_sim::notation;
 use raftworks_view::i18n::join;
-use raftworks_view::markup::shorten;
 use serde_json::Value;
 
 use super::Field;
@@ -60,7 +60,7 @@ pub(super) fn join_fields(fields: &[Field]) -> String {
 }
 
 pub(super) fn printable(text: &str) -> String {
-    shorten(text, MAX_VALUE_CHARS).replace(char::is_control, " ")
+    notation::printable(text, MAX_VALUE_CHARS)
 }
 
 fn literal(value: &Value, language: SourceLanguage) -> String {

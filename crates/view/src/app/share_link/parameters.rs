@@ -90,5 +90,5 @@ pub fn query(pairs: &[(&str, String)]) -> String {
 
 /// Truncates the part of a link that an error message quotes.
 pub fn shorten(text: &str) -> String {
-    text.chars().take(MAX_QUOTED_CHARS).collect()
+    crate::markup::shorten(text, MAX_QUOTED_CHARS)
 }
