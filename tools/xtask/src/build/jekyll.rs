@@ -11,8 +11,6 @@ use crate::TaskResult;
 use crate::process::files_in;
 
 const OPT_OUT_FILE: &str = ".nojekyll";
-/// Hidden files that no page needs. Cargo leaves the second one behind.
-const UNNEEDED_FILES: [&str; 2] = [OPT_OUT_FILE, ".lock"];
 /// The beginnings of the names that Jekyll drops, including those of its default `exclude` setting.
 const DROPPED_PREFIXES: [&str; 8] = [
     "_",
@@ -44,9 +42,6 @@ pub(crate) fn check(folder: &Path) -> TaskResult {
 }
 
 fn problem(path: &Path, contents: &[u8]) -> Option<&'static str> {
-    if UNNEEDED_FILES.iter().any(|name| path.ends_with(name)) {
-        return None;
-    }
     if path.iter().any(|name| is_dropped(&name.to_string_lossy())) {
         return Some("Jekyll would drop this file because of its name or that of a folder");
     }
@@ -75,7 +70,6 @@ mod tests {
     fn files_that_jekyll_drops_or_rewrites_are_found() {
         for (path, contents, is_safe) in [
             ("raftworks-web_bg.wasm", "", true),
-            ("book/.nojekyll", "", true),
             ("boot.js", "if (a) {{ b }}", true),
             ("__wasm_split.js", "", false),
             ("book/_static/a.css", "", false),

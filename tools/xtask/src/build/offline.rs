@@ -32,10 +32,9 @@ const WORKER_MODULES: [&str; 7] = [
 ];
 
 /// The top-level files and folders that no saved page loads. Everything else is saved.
-const UNSAVED: [&str; 13] = [
+const UNSAVED: [&str; 12] = [
     LIST,
     WORKER,
-    ".nojekyll",
     "404.html",
     "LICENSE-APACHE",
     "LICENSE-MIT",
