@@ -334,25 +334,25 @@ at 600ms restart 2 3
 at 610ms force members 1 2 3 on 2
 ";
 
-    /// Asserts that `text` violates `target`, unless the loss of entries was accepted.
-    #[track_caller]
-    fn assert_excused_by_accepted_loss(text: &str, target: Property) {
+    /// Runs `text` without and with the operator's consent to a loss of entries.
+    fn results(text: &str, target: Property) -> [SwarmResult; 2] {
         let scenario = Arc::new(Scenario::parse(text).unwrap());
-        let violations = |may_lose_entries| {
+        [false, true].map(|may_lose_entries| {
             let world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
             let goal = Goal {
                 target: Some(target),
                 may_lose_entries,
             };
-            run_to_end(world, scenario.until, goal).violations
-        };
+            run_to_end(world, scenario.until, goal)
+        })
+    }
 
-        assert!(
-            violations(false)
-                .iter()
-                .any(|found| found.property == target)
-        );
-        assert_eq!(violations(true), []);
+    /// Asserts that `text` violates `target`, unless the loss of entries was accepted.
+    #[track_caller]
+    fn assert_excused_by_accepted_loss(text: &str, target: Property) {
+        let [strict, excused] = results(text, target).map(|result| result.violations);
+        assert!(strict.iter().any(|found| found.property == target));
+        assert_eq!(excused, []);
     }
 
     #[test]
@@ -364,5 +364,29 @@ at 610ms force members 1 2 3 on 2
     fn a_survivor_may_take_a_snapshot_of_an_entry_whose_loss_was_accepted() {
         let text = format!("{SLOW_SURVIVOR}at 4s snapshot 1\n");
         assert_excused_by_accepted_loss(&text, Property::SnapshotConsistency);
+    }
+
+    #[test]
+    fn a_snapshot_may_replace_an_entry_whose_loss_was_accepted() {
+        let steps = "at 2s write y=1\nat 2100ms write y=2\nat 3s snapshot 2 3\nat 4s heal\n";
+        let text = SLOW_SURVIVOR.replace("server 1 apply 1s\n", "") + steps;
+        assert_excused_by_accepted_loss(&text, Property::NoCommittedTruncation);
+    }
+
+    #[test]
+    fn the_response_to_a_lost_write_may_arrive_after_the_loss() {
+        let text = format!("{SLOW_SURVIVOR}at 2s read x\n");
+        assert_excused_by_accepted_loss(&text, Property::Linearizability);
+    }
+
+    #[test]
+    fn recovery_is_not_required_of_a_survivor_that_committed_a_lost_entry() {
+        let steps = "at 2s heal\nat 2s crash 3\nat 2100ms settle\n";
+        let text = SLOW_SURVIVOR.replace("server 1 apply 1s\n", "") + steps;
+        let [strict, excused] =
+            results(&text, Property::ElectionSafety).map(|result| result.liveness.unwrap());
+
+        assert!(!strict.holds());
+        assert!(excused.holds() && !excused.guaranteed);
     }
 }

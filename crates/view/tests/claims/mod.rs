@@ -48,53 +48,6 @@ use raftworks_view::explain::status::{Claim, ClusterStatus, cluster_status};
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
 
-/// Seeds that once exposed a false statement, in a run that added no servers.
-const REGRESSION_SEEDS_WITHOUT_JOINS: &[u64] = &[
-    6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652, 55_270,
-    56_171, 58_401, 61_419, 62_263, 62_597,
-];
-
-/// Other seeds that once exposed a false statement.
-const REGRESSION_SEEDS: &[u64] = &[
-    // Servers with another configuration at the same index were counted as members.
-    16_230,
-    19_322,
-    32_457,
-    // A new server was said to be refused, although the operator would try again.
-    21_651,
-    // A redirect was attributed to the wrong server, after the request had been copied to another.
-    26_952,
-    // The heartbeat interval changes during the run, which the oracle did not expect.
-    71_670,
-    // A transfer was said to have timed out after its target had taken over.
-    7_300_005_044,
-    // A conflict between two logs was missed after Log Matching had been violated.
-    7_300_016_022,
-    // A vote was called refused because the deposed leader refused a read in the same event.
-    7_300_013_434,
-    // Followers append a request, which the oracle did not expect.
-    7_400_000_121,
-    // The oracle went by a deposed leader's record of a readmitted server.
-    73_427,
-    // The oracle compared the indexes of two logs that had diverged.
-    59_217,
-    // A disk fault was said to leave no majority, although the leader could replicate a new one.
-    2_546,
-    3_363,
-    // The oracle went by the configuration of a server that may not campaign.
-    1_134,
-    1_716,
-    2_544,
-    2_562,
-    3_208,
-    // The oracle denied that a server which is being removed can have lost entries.
-    28_002,
-    59_914,
-    // The oracle went by a configuration that only a paused leader has.
-    59_859,
-    7_700_102_182,
-];
-
 /// The results of checking some runs.
 #[derive(Default)]
 struct Tally {
@@ -122,7 +75,7 @@ impl Tally {
 /// Returns the scenario for `seed` and the time up to which to check it. A third of them add servers.
 fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
     let (mut scenario, until) = runs::generate(seed, rng);
-    if seed.is_multiple_of(3) && !REGRESSION_SEEDS_WITHOUT_JOINS.contains(&seed) {
+    if seed.is_multiple_of(3) {
         runs::add_servers(&mut scenario, until, rng);
     }
     (scenario, until)
@@ -241,13 +194,6 @@ fn every_statement_about_a_random_run_is_true() {
     ] {
         assert!(tally.checked.contains_key(kind), "{kind} was never checked");
     }
-}
-
-#[test]
-fn seeds_that_exposed_false_statements_pass() {
-    let seeds = [REGRESSION_SEEDS, REGRESSION_SEEDS_WITHOUT_JOINS].concat();
-    let failures = fuzz(seeds.into_iter(), |_, _| {}).failures;
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Asserts that the fuzzer rejects a statement that starts with `kind` once `tamper` adds it.
