@@ -29,7 +29,7 @@ const EMBED_CSS: &str = concat!(
     include_str!("../../../static/embed.css"),
     include_str!("../../../static/figure.css")
 );
-const PANELS_CSS: &str = include_str!("../../../static/panels.css");
+const PANELS_CSS: &str = include!("../../../static/panels/parts.in");
 const LABS_CSS: &str = include_str!("../../../static/labs.css");
 const PICTURES_CSS: &str = include_str!("../../../static/pictures.css");
 const TRANSLATORS_JS: &str = include_str!("../../../static/translators.js");
