@@ -1,4 +1,4 @@
-// The frame's end of the <raft-playground> protocol (see embed/raft-playground.js). It runs the
+// The frame's end of the <raft-playground> protocol (see embed/src/). It runs the
 // element's calls, and reports state, events and the height that the player needs. Only requests
 // for modules are sent before the element's `hello`, and a plain <iframe> posts no messages.
 (() => {

@@ -8,6 +8,7 @@
 //! - [`jekyll`]: keeps the site and the package intact on GitHub Pages.
 //! - [`notices`]: the licenses of third-party crates.
 //! - [`static_pages`]: the contents page, the questions, the search index and short addresses.
+//! - [`modules`]: joins the sources of the element, and of the service worker.
 //! - [`offline`]: the service worker, and the list of the files that it saves.
 //! - [`entry_points`]: the files that each way into the site downloads.
 //! - [`size`]: download sizes and their limits.
@@ -19,6 +20,7 @@ pub(crate) mod code_splitting;
 mod entry_points;
 pub(crate) mod findings;
 mod jekyll;
+mod modules;
 pub(crate) mod notices;
 pub(crate) mod npm_package;
 mod offline;

@@ -13,7 +13,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::TaskResult;
 use crate::build::entry_points::{MAIN_MODULE, PAGE, SHELL};
-use crate::build::notices;
+use crate::build::{modules, notices};
 use crate::process::files_in;
 
 const LIST: &str = "offline.json";
@@ -63,26 +63,9 @@ struct SavedFile {
 
 /// Joins the worker's modules into one script, because Firefox runs module workers only since 147.
 pub(crate) fn write_worker(site: &Path) -> TaskResult {
-    let mut script = String::from("\"use strict\";\n");
-    for name in WORKER_MODULES {
-        let path = Path::new(WORKER_SOURCES).join(name);
-        let module = fs::read_to_string(&path).map_err(|error| format!("{name}: {error}"))?;
-        script.push_str(&without_module_syntax(&module));
-    }
+    let modules = modules::join(WORKER_SOURCES, &WORKER_MODULES)?;
+    let script = format!("\"use strict\";\n{modules}");
     fs::write(site.join(WORKER), script).map_err(|error| format!("{WORKER}: {error}"))
-}
-
-fn without_module_syntax(module: &str) -> String {
-    let mut script = String::new();
-    let mut is_in_import = false;
-    for line in module.split_inclusive('\n') {
-        if is_in_import || line.starts_with("import ") {
-            is_in_import = !line.contains(';');
-        } else {
-            script.push_str(line.strip_prefix("export ").unwrap_or(line));
-        }
-    }
-    script
 }
 
 /// Lists the files in `site` as they are now.
@@ -172,12 +155,5 @@ mod tests {
         fs::write(site.join("a b.js"), "").unwrap();
         assert!(write_list(&site).is_err());
         fs::remove_dir_all(site).unwrap();
-    }
-
-    #[test]
-    fn imports_and_exports_are_removed() {
-        let module = "import { a } from \"./a.js\";\nimport {\n  b,\n} from \"./b.js\";\n\
-            export const c = a;\nb(c);\n";
-        assert_eq!(without_module_syntax(module), "const c = a;\nb(c);\n");
     }
 }

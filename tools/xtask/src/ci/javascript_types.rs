@@ -9,10 +9,21 @@ use crate::install::tools;
 use crate::process::{command, output};
 
 /// The files without types. Add only a file whose code was moved out of one of them.
-const UNTYPED: [&str; 21] = [
+const UNTYPED: [&str; 32] = [
     "crates/stages/js/runtime.js",
     "crates/stages/js/solution.js",
-    "embed/raft-playground.js",
+    "embed/src/attributes.js",
+    "embed/src/downloads.js",
+    "embed/src/element.js",
+    "embed/src/failures.js",
+    "embed/src/main.js",
+    "embed/src/poster.js",
+    "embed/src/scheduler.js",
+    "embed/src/session.js",
+    "embed/src/styles.js",
+    "embed/src/support.js",
+    "embed/src/theme.js",
+    "embed/src/trust.js",
     "static/article/sketches.js",
     "static/boot.js",
     "static/embed.js",
