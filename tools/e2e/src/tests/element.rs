@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::{BrowserTest, chromium_only, test};
-use crate::browser::{Browser, DeviceProfile, TestResult};
+use crate::browser::{Browser, DeviceProfile, TestResult, check_eq};
 use crate::server::TestServer;
 
 /// A page that serves the package from its own origin, without CORS and with a strict policy.
@@ -15,6 +15,7 @@ pub(super) const REACT: &str = "element_works_in_a_server_rendered_react_app";
 pub(super) const TESTS: &[BrowserTest] = &[
     test("element_state_is_current_when_a_call_resolves", HOST, state),
     test("element_events_behave_like_those_of_a_video", HOST, events),
+    test("element_has_the_types_that_it_declares", HOST, declarations),
     test("element_reports_a_solved_challenge", HOST, solved),
     test("element_plays_only_the_range_it_is_given", HOST, range),
     test("element_applies_changed_attributes", HOST, changes),
@@ -83,6 +84,14 @@ fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             [true, false, true],
         );"#;
     script(browser, body).map(drop)
+}
+
+fn declarations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let test = include_str!("../../../../embed/tests/declarations.js").replace("\nexport ", "\n");
+    script(browser, &format!("{test} await testDeclarations();"))?;
+    // The test causes one failure, for its `error` event.
+    let errors = browser.take_console_errors()?;
+    check_eq("the console errors", errors.len(), 1)
 }
 
 fn solved(browser: &Browser<'_>, _: &TestServer) -> TestResult {

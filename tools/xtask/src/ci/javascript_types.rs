@@ -45,6 +45,8 @@ const UNTYPED: [&str; 32] = [
 ];
 /// The folder of the end-to-end tests. All other tests are in folders named `tests`.
 const END_TO_END_TESTS: &str = "tools/e2e/";
+/// The test whose types tie the npm package's declarations to what a browser checks.
+const DECLARATIONS_TEST: &str = "embed/tests/declarations.js";
 
 const OPTIONS: &str = "--allowJs --checkJs --strict --noEmit --pretty false --target es2023 \
     --module esnext --moduleResolution bundler --moduleDetection force";
@@ -80,7 +82,7 @@ pub(crate) fn check() -> TaskResult {
 
 fn is_exempt(file: &str) -> bool {
     let is_test = file.starts_with(END_TO_END_TESTS) || file.contains("/tests/");
-    is_test || UNTYPED.contains(&file)
+    (is_test && file != DECLARATIONS_TEST) || UNTYPED.contains(&file)
 }
 
 /// Returns the lines of a report, except those on exempt files that a checked one imports.
@@ -109,6 +111,7 @@ mod tests {
     fn a_new_source_file_is_checked_even_beside_exempt_ones() {
         assert!(!is_exempt("static/learn/new.js"));
         assert!(!is_exempt("web/npm/editor/tests.js"));
+        assert!(!is_exempt(DECLARATIONS_TEST));
         assert!(is_exempt("static/learn/words.js"));
         assert!(is_exempt("web/tests/support/new.js"));
         assert!(is_exempt("tools/e2e/src/scripts/new.js"));
@@ -117,7 +120,7 @@ mod tests {
     #[test]
     fn every_exempt_file_exists() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        for file in UNTYPED {
+        for file in UNTYPED.into_iter().chain([DECLARATIONS_TEST]) {
             assert!(root.join(file).is_file(), "{file}");
         }
     }
