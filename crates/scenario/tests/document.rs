@@ -5,7 +5,10 @@ use std::sync::Arc;
 use raftworks_scenario::{ExpectationChecker, Run, Scenario, complete, format};
 use raftworks_sim::PROTECTIONS;
 
-const REFERENCE: &str = include_str!("../../../docs/scenarios.md");
+const REFERENCE: &str = concat!(
+    include_str!("../../../docs/scenarios.md"),
+    include_str!("../../../docs/lessons.md"),
+);
 const TUTORIAL: &str = include_str!("../../../docs/write-a-scenario.md");
 const FAULTS: &str = include_str!("../../../docs/faults.md");
 const TEACHING: &str = include_str!("../../../docs/teach-a-course.md");
@@ -165,7 +168,7 @@ fn documented_steps_parse_and_are_complete() {
     assert_rows_parse("Selectors", "at 1s crash {}");
     assert_rows_cover(&["Selectors"], "at 1s restart ");
 
-    assert_rows_parse("Captions and interaction", "at 1s {}");
+    assert_rows_parse("Steps of a lesson", "at 1s {}");
     assert_rows_parse("Captions", "at 1s say \"Hello\" about {}");
     assert_rows_cover(&["Captions"], "at 1s say \"Hello\" about ");
 }
