@@ -281,7 +281,7 @@ impl Config {
         }
     }
 
-    /// Returns settings for production use: [`Config::new`] plus PreVote, CheckQuorum, leader
+    /// Returns settings for a real network: [`Config::new`] plus PreVote, CheckQuorum, leader
     /// stickiness and trailing entries.
     pub fn recommended(id: ServerId) -> Config {
         Config {
