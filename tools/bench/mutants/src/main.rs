@@ -1,4 +1,4 @@
-//! Runs the fuzzer against hand-written mutants of the Raft core. A mutant is a version of the code
+//! Runs the fuzzer against planted mutants of the Raft core. A mutant is a version of the code
 //! with one deliberate bug.
 //!
 //! All mutants of a list are compiled into one copy of the core in `target/mutants`. The

@@ -91,11 +91,11 @@ fn compare_libraries() -> TaskResult {
     Ok(())
 }
 
-/// Type-checks the `tools/bench/` workspace, tests the runner of the hand-written mutants, and
+/// Type-checks the `tools/bench/` workspace, tests the runner of the planted mutants, and
 /// checks that each of them still applies to the core.
 pub(crate) fn compile() -> TaskResult {
     for suite in ["--subtle", "--unseen"] {
-        mutants::handwritten(&[suite.to_owned(), "--list".to_owned()])?;
+        mutants::planted(&[suite.to_owned(), "--list".to_owned()])?;
     }
 
     let mut test = cargo(&["test", "--package", "mutants", "--quiet"]);

@@ -2,7 +2,7 @@
 //! library, and checks that they are caught.
 //!
 //! `cargo-mutants` generates mutants for the core's own tests, as configured in
-//! `.cargo/mutants.toml`. `tools/bench/mutants` has hand-written ones for the fuzzer.
+//! `.cargo/mutants.toml`. `tools/bench/mutants` has planted ones for the fuzzer.
 
 use clap::Args;
 
@@ -21,23 +21,23 @@ const EXIT_TIMEOUT: i32 = 3;
 #[derive(Args)]
 #[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct MutantsArguments {
-    /// Use the hand-written mutants instead, and measure how soon the fuzzer finds each
-    #[arg(long, group = "handwritten")]
+    /// Use the planted mutants instead, and measure how soon the fuzzer finds each
+    #[arg(long, group = "planted")]
     subtle: bool,
     /// Like --subtle, with mutants that were written without knowledge of the fuzzer
-    #[arg(long, group = "handwritten")]
+    #[arg(long, group = "planted")]
     unseen: bool,
     /// Only check that each unseen mutant fails its witness test
     #[arg(long, requires = "unseen", conflicts_with_all = ["subtle", "list"])]
     witnesses: bool,
-    /// List the hand-written mutants
-    #[arg(long, requires = "handwritten")]
+    /// List the planted mutants
+    #[arg(long, requires = "planted")]
     list: bool,
-    /// Names of hand-written mutants [default: all]
-    #[arg(requires = "handwritten")]
+    /// Names of planted mutants [default: all]
+    #[arg(requires = "planted")]
     names: Vec<String>,
     /// Options for cargo-mutants, e.g. --file read.rs
-    #[arg(last = true, conflicts_with = "handwritten")]
+    #[arg(last = true, conflicts_with = "planted")]
     options: Vec<String>,
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn run(arguments: &MutantsArguments) -> TaskResult {
         .map(|(flag, _)| flag.to_owned())
         .collect();
     forwarded.extend_from_slice(&arguments.names);
-    handwritten(&forwarded)
+    planted(&forwarded)
 }
 
 /// Runs `cargo-mutants` on the core, with additional command-line `options`.
@@ -89,11 +89,11 @@ pub(crate) fn generated(options: &[String]) -> TaskResult {
 }
 
 /// Runs `tools/bench/mutants` with the given command-line arguments.
-pub(crate) fn handwritten(arguments: &[String]) -> TaskResult {
+pub(crate) fn planted(arguments: &[String]) -> TaskResult {
     run_package("mutants", arguments)
 }
 
-/// Checks that the handwritten mutants still apply to the core's source.
+/// Checks that the planted mutants still apply to the core's source.
 pub(crate) fn check() -> TaskResult {
-    handwritten(&["--check".to_owned()])
+    planted(&["--check".to_owned()])
 }

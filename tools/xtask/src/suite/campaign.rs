@@ -249,7 +249,7 @@ fn core_steps() -> Vec<Step> {
         ),
         Step::new(
             "subtle",
-            "hand-written mutants, and how soon the fuzzer finds each",
+            "planted mutants, and how soon the fuzzer finds each",
             test_subtle_mutants,
         ),
         Step::new(
@@ -419,11 +419,11 @@ fn test_lab_claims() -> TaskResult {
 }
 
 fn test_subtle_mutants() -> TaskResult {
-    mutants::handwritten(&["--subtle".to_owned()])
+    mutants::planted(&["--subtle".to_owned()])
 }
 
 fn test_unseen_mutants() -> TaskResult {
-    mutants::handwritten(&["--unseen".to_owned()])
+    mutants::planted(&["--unseen".to_owned()])
 }
 
 fn test_generated_mutants(shard: Shard) -> TaskResult {

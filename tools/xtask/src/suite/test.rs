@@ -85,7 +85,7 @@ fn static_checks() -> Vec<Step> {
         Step::new("layers", "no cycles between modules", layers::check),
         Step::new(
             "mutants-apply",
-            "the handwritten mutants match the core's source",
+            "the planted mutants match the core's source",
             mutants::check,
         ),
         Step::new(

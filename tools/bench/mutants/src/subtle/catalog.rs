@@ -1,9 +1,9 @@
-//! A list of handwritten bugs (mutants) that the tests should catch. Each replaces one expression
+//! A list of planted bugs (mutants) that the tests should catch. Each replaces one expression
 //! in `raftworks-core` and does harm only when several events coincide. Most affect reads,
 //! leases or durability. A few only break a documented promise of the core.
 
 /// A bug, defined as a textual substitution in the core's source.
-pub struct HandwrittenMutant {
+pub struct PlantedMutant {
     pub name: &'static str,
     /// Faulty behavior that the mutant causes.
     pub description: &'static str,
@@ -15,219 +15,219 @@ pub struct HandwrittenMutant {
     pub replacement: &'static str,
 }
 
-/// All handwritten mutants. A mutant's ID is its position in this list, starting from 1.
-pub const MUTANTS: [HandwrittenMutant; 31] = [
-    HandwrittenMutant {
+/// All planted mutants. A mutant's ID is its position in this list, starting from 1.
+pub const MUTANTS: [PlantedMutant; 31] = [
+    PlantedMutant {
         name: "read-joins-earlier-round",
         description: "A read joins a confirmation round that started before the read arrived.",
         file: "read",
         original: "leader.round_in_use || leader.round <= leader.confirmed_round",
         replacement: "leader.round <= leader.confirmed_round",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "read-confirmed-by-new-members",
         description: "During joint consensus, only the new configuration confirms reads.",
         file: "round",
         original: "(!self.config.rule_enabled(Rule::ReadMajority))\n            .then(|| configuration.with_smaller_commit_quorum())",
         replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "read-ids-reused",
         description: "Read IDs are reused after a restart.",
         file: "read",
         original: "ReadId(high.saturating_mul(1 << 31))",
         replacement: "ReadId(0)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "round-of-an-earlier-term",
         description: "A response from an earlier term confirms a round in the current term.",
         file: "append",
         original: "round = Round(0)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "lease-starts-at-response",
         description: "The lease starts when the quorum responds instead of when the request was sent.",
         file: "round",
         original: "started.or(leader.lease_start)",
         replacement: "Some(self.now)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "lease-without-drift",
         description: "The lease duration ignores clock drift.",
         file: "config",
         original: "scaled.checked_div(drift).unwrap_or(0) as u64",
         replacement: "self.election_timeout_min_us",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "lease-after-transfer",
         description: "The leader trusts its lease again after a transfer times out.",
         file: "transfer",
         original: "leader.lease_lost = true",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "stale-timeout-now",
         description: "A TimeoutNow message from an earlier term is obeyed.",
         file: "server",
         original: "term == self.hard_state.term || self.accepts_stale_reply(term, body)",
         replacement: "term == self.hard_state.term || matches!(body, Body::TimeoutNow)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "campaign-during-lease",
         description: "A server campaigns on request while it is still bound by a lease.",
         file: "server",
         original: "self.may_campaign && !self.is_leader() && !promised",
         replacement: "self.may_campaign && !self.is_leader()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "higher-term-clears-lease",
         description: "A follower ignores the lease after it learns of a higher term.",
         file: "election",
         original: "self.leader().is_some()",
         replacement: "true",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "chunk-is-not-leader-contact",
         description: "A snapshot chunk does not count as contact with the leader when voting.",
         file: "snapshot",
         original: "self.on_leader_contact(leader)",
         replacement: "let (knows, heard) = (self.leader() == Some(leader), self.last_leader_contact); self.on_leader_contact(leader); if knows { self.last_leader_contact = heard; }",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "chunk-does-not-reset-timer",
         description: "A snapshot chunk does not reset the election timer.",
         file: "snapshot",
         original: "self.on_leader_contact(leader)",
         replacement: "let deadline = self.deadline; self.on_leader_contact(leader); self.deadline = deadline;",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "late-pre-votes-count",
         description: "Responses from an earlier PreVote round count toward the current one.",
         file: "election",
         original: "matches!(self.role, RoleState::PreCandidate { .. }) && is_for_next_term",
         replacement: "matches!(self.role, RoleState::PreCandidate { .. })",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "own-vote-counts-early",
         description: "A candidate counts its own vote before persisting it.",
         file: "election",
         original: "durable && !already_counted",
         replacement: "!already_counted",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "responses-outlive-their-term",
         description: "Messages that were waiting for the disk are still sent after a new term begins.",
         file: "server",
         original: "self.outbox.retain(|&(after, _)| after <= durable)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "old-write-covers-new-entries",
         description: "A completed write marks the entries that replaced its own as durable.",
         file: "durability",
         original: "pending.last_index = pending.last_index.min(kept)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "truncated-entries-stay-durable",
         description: "Truncated entries still count as durable.",
         file: "durability",
         original: "self.stable = self.stable.min(kept)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "issued-is-durable",
         description: "A follower acknowledges entries as soon as their write starts.",
         file: "append",
         original: "early || verified <= self.durability.stable()",
         replacement: "early || self.durability.is_issued(verified)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "snapshot-acknowledged-early",
         description: "A follower acknowledges a snapshot before persisting it.",
         file: "snapshot",
         original: "installed && last.index <= self.durability.stable()",
         replacement: "installed",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "applied-before-written",
         description: "Committed entries are applied before they are persisted locally.",
         file: "apply",
         original: "self.commit.min(self.durability.stable())",
         replacement: "self.commit",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "restored-before-written",
         description: "A snapshot is restored before it is persisted.",
         file: "apply",
         original: "restoring.after <= self.durability.durable()",
         replacement: "true",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "snapshot-of-later-configuration",
         description: "A snapshot stores the latest configuration instead of the one at its last index.",
         file: "snapshot",
         original: "Arc::clone(self.configurations.at(index))",
         replacement: "Arc::clone(&self.configurations.latest().1)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "committed-by-new-members",
         description: "During joint consensus, only the new configuration is needed to commit.",
         file: "replication",
         original: "(!self.config.rule_enabled(Rule::CommitMajority))\n            .then(|| configuration.with_smaller_commit_quorum())",
         replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "uncommitted-bytes-leak",
         description: "Committed entries still count toward the uncommitted limit.",
         file: "replication",
         original: "leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "in-flight-bytes-leak",
         description: "Acknowledged entries still count as in flight.",
         file: "progress",
         original: "self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes)",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "dead-follower-blocks-snapshots",
         description: "A dead follower blocks snapshot transfers to other followers.",
         file: "replication",
         original: "SnapshotQueue::of(behind.filter(is_active))",
         replacement: "SnapshotQueue::of(behind)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "transfer-never-times-out",
         description: "A leadership transfer never times out.",
         file: "transfer",
         original: "leader.transfer.take_if(|transfer| transfer.deadline <= now)",
         replacement: "None::<Transfer>",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "commit-up-to-own-last",
         description: "A follower commits entries that the leader's request did not verify.",
         file: "append",
         original: "leader_commit.min(verified)",
         replacement: "leader_commit.min(self.log.last().index)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "later-append-forgets-earlier",
         description: "Of two appends before one write, only the second reaches the disk.",
         file: "durability",
         original: "Some(self.unwritten.map_or(first, |other| other.min(first)))",
         replacement: "Some(first)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "forced-term-is-the-next",
         description: "A forced entry takes the next term, which another server may have used.",
         file: "forced_reconfiguration",
         original: "term.0.saturating_add(SKIPPED_TERMS)",
         replacement: "term.0.saturating_add(1)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "second-transfer-returns-lease",
         description: "A transfer that times out early restores the lease that an earlier one ended.",
         file: "transfer",

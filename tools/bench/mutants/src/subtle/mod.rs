@@ -1,5 +1,5 @@
 //! Measures how quickly the fuzzer finds bugs that were planted on purpose. These bugs, called
-//! mutants, are written by hand and listed in `catalog` and `unseen`.
+//! mutants, are listed in `catalog` and `unseen`.
 //!
 //! The mutants of a list are compiled into one fuzzer binary and activated one at a time.
 
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use catalog::{HandwrittenMutant, MUTANTS};
+use catalog::{MUTANTS, PlantedMutant};
 
 use crate::project::{self, Outcome};
 
@@ -70,7 +70,7 @@ impl Detection {
 ///
 /// The fuzzer must detect every subtle mutant, but only [`REQUIRED_PERCENT`] of the unseen ones.
 pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
-    let all: &[HandwrittenMutant] = match suite {
+    let all: &[PlantedMutant] = match suite {
         Suite::Subtle => &MUTANTS,
         Suite::Unseen | Suite::WitnessesOnly => unseen::UNSEEN,
     };
@@ -103,9 +103,9 @@ pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
 }
 
 fn select<'a>(
-    all: &'a [HandwrittenMutant],
+    all: &'a [PlantedMutant],
     names: &[String],
-) -> Outcome<Vec<(u32, &'a HandwrittenMutant)>> {
+) -> Outcome<Vec<(u32, &'a PlantedMutant)>> {
     for name in names {
         if !all.iter().any(|mutant| name == mutant.name) {
             return Err(format!(
@@ -121,7 +121,7 @@ fn select<'a>(
 }
 
 /// Fuzzes each mutant and prints the result. Returns the names of those that were not detected.
-fn search_all(program: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome<Vec<&'static str>> {
+fn search_all(program: &Path, mutants: &[(u32, &PlantedMutant)]) -> Outcome<Vec<&'static str>> {
     let mut missed = Vec::new();
     for &(id, mutant) in mutants {
         let detection = search(program, id).map_err(|error| format!("{}: {error}", mutant.name))?;
@@ -157,14 +157,11 @@ fn check_detection_rate(found: usize, total: usize) -> Outcome {
 
 /// Returns the mutated source of each affected file. Mutants that replace the same expression share
 /// one `match`.
-fn mutated_sources(
-    root: &Path,
-    all: &[HandwrittenMutant],
-) -> Outcome<BTreeMap<&'static str, String>> {
+fn mutated_sources(root: &Path, all: &[PlantedMutant]) -> Outcome<BTreeMap<&'static str, String>> {
     let mut files: BTreeMap<&str, String> = BTreeMap::new();
     let mut replaced = BTreeSet::new();
     for mutant in all {
-        let HandwrittenMutant { file, original, .. } = *mutant;
+        let PlantedMutant { file, original, .. } = *mutant;
         let is_first_at_expression = replaced.insert((file, original));
         if !is_first_at_expression {
             continue;
@@ -189,7 +186,7 @@ fn mutated_sources(
 
 /// Returns an expression that evaluates the active mutant's replacement for `original` in `file`,
 /// or `original` itself if that mutant has none.
-fn switch(all: &[HandwrittenMutant], file: &str, original: &str) -> String {
+fn switch(all: &[PlantedMutant], file: &str, original: &str) -> String {
     let arms: String = (1_u32..)
         .zip(all)
         .filter(|(_, mutant)| mutant.file == file && mutant.original == original)

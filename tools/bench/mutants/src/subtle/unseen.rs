@@ -4,137 +4,137 @@
 //! Each has a witness: a test of the same name in `core/tests/mutant_witnesses/` that passes on
 //! the real core and fails with the mutant. To add a mutant, append it here and write its witness.
 
-use super::catalog::HandwrittenMutant;
+use super::catalog::PlantedMutant;
 
 /// All unseen mutants. A mutant's ID is its position in this list, starting from 1.
-pub const UNSEEN: &[HandwrittenMutant] = &[
-    HandwrittenMutant {
+pub const UNSEEN: &[PlantedMutant] = &[
+    PlantedMutant {
         name: "vote-in-known-term-not-persisted",
         description: "A vote is persisted only if it is written together with a new term.",
         file: "election",
         original: "self.durability.hard_state_changed()",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "requested-election-is-a-transfer",
         description: "An election that the application requests overrides leader stickiness and leases.",
         file: "election",
         original: "matches!(reason, ElectionReason::Transfer { .. })",
         replacement: "matches!(reason, ElectionReason::Transfer { .. } | ElectionReason::Asked)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "outgoing-voters-not-asked",
         description: "During joint consensus, a candidate requests votes only from the new voters.",
         file: "election",
         original: "id != self.config.id && self.configuration().is_voter(id)",
         replacement: "id != self.config.id && self.configuration().voters().contains(&id)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "reordered-rejection-is-data-loss",
         description: "A rejection that is overtaken by an acknowledgment in the same round counts as data loss.",
         file: "progress",
         original: "round > self.match_round",
         replacement: "round >= self.match_round",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "truncation-keeps-cut-chunk",
         description: "Truncating the log inside a full chunk leaves that chunk in place.",
         file: "log",
         original: "self.chunks.truncate(chunk)",
         replacement: "self.chunks.truncate(chunk.saturating_add(1))",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "abandoned-bytes-stay-in-flight",
         description: "Requests that are abandoned when the pipeline is reset still count as bytes in flight.",
         file: "progress",
         original: "self.bytes_in_flight = 0",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "repeated-report-completes-write",
         description: "Reporting a batch of writes again marks the next pending write as durable.",
         file: "durability",
         original: "position.map_or(0, |position| position.saturating_add(1))",
         replacement: "position.unwrap_or(0).saturating_add(1)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "snapshot-keeps-unwritten-log",
         description: "A snapshot keeps the log on disk even if the entries that it covers were never written.",
         file: "snapshot",
         original: "if written { install } else { Install::DropLog }",
         replacement: "install",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "long-stale-log-stays-on-disk",
         description: "After a crash during a snapshot installation, stale entries are deleted only if they end before the snapshot.",
         file: "server",
         original: "end != last",
         replacement: "end.index < last.index",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "durable-state-skips-restore",
         description: "After a restart, the snapshot is restored only if the state machine is empty.",
         file: "server",
         original: "applied < covered",
         replacement: "applied == Index::ZERO",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "chunks-of-two-snapshots-mixed",
         description: "A follower combines the chunks of different snapshots that end at the same entry.",
         file: "snapshot",
         original: "incoming.snapshot == snapshot",
         replacement: "incoming.snapshot.last == snapshot.last",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "snapshot-transfer-never-rewinds",
         description: "The leader does not resend acknowledged chunks that the follower has since discarded.",
         file: "snapshot_transfer",
         original: "received < self.received && round > self.round",
         replacement: "false",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "old-snapshot-replaces-unapplied",
         description: "A delayed snapshot is installed if it is ahead of the applied index, even if it is behind the commit index.",
         file: "snapshot",
         original: "snapshot.last.index <= self.commit && self.config.rule_enabled(Rule::NewerSnapshots)",
         replacement: "snapshot.last.index <= self.applied && self.config.rule_enabled(Rule::NewerSnapshots)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "new-commit-quorum-unchecked",
         description: "A change of quorum sizes does not compare the new commit quorum with the old election quorum.",
         file: "configuration",
         original: "(ours.election, theirs.commit)",
         replacement: "(ours.election, ours.commit)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "inherited-joint-never-left",
         description: "A new leader does not leave a joint configuration that it already knew to be committed.",
         file: "membership",
         original: "!latest.is_joint()",
         replacement: "true",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "old-round-starts-longer-lease",
         description: "After the election timeout is raised, a round from before the change starts a lease of the new length.",
         file: "config",
         original: "leader.round_starts.clear()",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "lease-read-before-first-commit",
         description: "A lease read uses the commit index of a leader that has not committed an entry in its term.",
         file: "read",
         original: "Ok(ReadStage::Applying { index })",
         replacement: "Ok(ReadStage::Applying { index: self.commit })",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "idle-pass-reopens-round",
         description: "A replication pass that sends nothing lets new reads join a round that is already in use.",
         file: "replication",
         original: "leader.round_in_use |= sent",
         replacement: "leader.round_in_use = sent",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "ineligible-target-takes-over",
         description: "A server obeys TimeoutNow even if it may not campaign.",
         file: "transfer",
@@ -142,119 +142,119 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "self.leader() == Some(from) && !self.is_leader()",
     },
     // A second set.
-    HandwrittenMutant {
+    PlantedMutant {
         name: "interim-ack-covers-unwritten",
         description: "The interim acknowledgment of a follower with a slow disk includes entries that are not durable.",
         file: "slow_disk",
         original: "verified.min(self.durability.stable())",
         replacement: "verified",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "snapshot-sent-one-write-early",
         description: "The leader sends its snapshot one write before the record of that snapshot is durable.",
         file: "durability",
         original: "(position as u64).saturating_add(1)",
         replacement: "position as u64",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "ack-ignores-postponed-log-write",
         description: "A held acknowledgment keeps its barrier when a snapshot change postpones the write of its entries.",
         file: "durability",
         original: "*after = barrier",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "barrier-omits-cleanup-write",
         description: "After a restart, a barrier does not count the write that deletes stale entries.",
         file: "durability",
         original: "later.saturating_add(u64::from(self.leftover.is_some()))",
         replacement: "later",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "dropped-log-write-still-counts",
         description: "Pending writes of a log that a snapshot has replaced still advance the durable index.",
         file: "durability",
         original: "pending.last_index = Index::ZERO",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "first-truncated-configuration-stays",
         description: "A configuration stays in effect if its entry is the first one that is truncated.",
         file: "membership",
         original: "*index < first",
         replacement: "*index <= first",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "forced-entry-follows-stale-log",
         description: "A forced reconfiguration treats stored entries as valid even if their term conflicts with the snapshot.",
         file: "forced_reconfiguration",
         original: "entry.position() == snapshot.last",
         replacement: "entry.index == snapshot.last.index",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "unconfirmed-read-outlives-term",
         description: "A deposed leader keeps its unconfirmed reads, and confirms them if it is elected again.",
         file: "read",
         original: "matches!(pending.stage, ReadStage::Applying { .. })",
         replacement: "!matches!(pending.stage, ReadStage::Forwarded)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "read-reply-matches-oldest-read",
         description: "A follower assigns a ReadIndex reply to its oldest forwarded read without comparing the IDs.",
         file: "read",
         original: "other.origin == ReadOrigin::Caller(read) && matches!(other.stage, ReadStage::Forwarded)",
         replacement: "matches!(other.stage, ReadStage::Forwarded)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "lease-starts-one-round-late",
         description: "A lease runs from the start of the round after the acknowledged one, if that round has started.",
         file: "round",
         original: "oldest > round",
         replacement: "oldest > round.next()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "enabled-lease-uses-old-rounds",
         description: "When lease reads are switched on, rounds from before the change count toward the lease.",
         file: "config",
         original: "if self.config.lease_reads {\n            self.config.lease_us()\n        } else {\n            0\n        }",
         replacement: "self.config.lease_us()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "deadline-omits-read-timeout",
         description: "The deadline includes the timeouts of pending reads only during a leadership transfer.",
         file: "accessors",
         original: "transfer.or(read)",
         replacement: "transfer",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "reserved-slot-blocks-its-holder",
         description: "A reserved snapshot slot also counts as taken for the follower that it is reserved for.",
         file: "snapshot_transfer",
         original: "self.next.is_some_and(|(_, next)| next != follower)",
         replacement: "self.next.is_some()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "overlapping-chunk-not-trimmed",
         description: "A follower appends the whole of a chunk that overlaps the bytes that it already has.",
         file: "snapshot_transfer",
         original: "self.received.saturating_sub(offset) as usize",
         replacement: "0_usize",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "full-buffer-drops-next-chunk",
         description: "A follower whose buffer is full of out-of-order chunks also drops the chunk that it needs next.",
         file: "snapshot_transfer",
         original: "offset <= self.received || self.buffered.len() < max_buffered as usize",
         replacement: "self.buffered.len() < max_buffered as usize",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "election-ignores-custom-quorum",
         description: "A candidate wins with a majority even if the election quorum is larger.",
         file: "configuration",
         original: "members.count(&has) >= members.quorums.election",
         replacement: "members.count(&has) > members.voters.len() / 2",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "installed-reply-credits-newest-snapshot",
         description: "The leader credits a follower with its newest snapshot instead of the one that the follower installed.",
         file: "snapshot",
@@ -262,119 +262,119 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "let newest = self.snapshot.as_ref().map_or(last, |snapshot| snapshot.last); self.update_match_index(from, newest.index)",
     },
     // A third set.
-    HandwrittenMutant {
+    PlantedMutant {
         name: "slow-vote-times-out",
         description: "A candidate's election timeout expires while its own vote is still being written.",
         file: "server",
         original: "self.unwritten_vote.is_some()",
         replacement: "false",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "pre-vote-wakes-no-learner",
         description: "A learner that is the only possible winner starts to campaign after it refuses a vote, but not a pre-vote.",
         file: "election",
         original: "self.reply_to_pre_vote(candidate, term, refusal)",
         replacement: "self.reply_to_pre_vote(candidate, term, refusal); return",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "probe-stuck-at-log-base",
         description: "The leader repeats a rejected probe if the logs conflict at its last compacted entry.",
         file: "progress",
         original: "probed.min(agreement.next())",
         replacement: "agreement.next()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "compacted-previous-rejected",
         description: "A follower rejects a request whose previous entry it has already compacted.",
         file: "append",
         original: "previous.index < self.log.base().index",
         replacement: "false",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "large-quorum-needs-one-more",
         description: "The fallback for large commit quorums requires one voter too many.",
         file: "configuration",
         original: "self.count(&|id| value(id) >= floor) >= self.quorums.commit",
         replacement: "self.count(&|id| value(id) >= floor) > self.quorums.commit",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "kept-entries-never-written",
         description: "Installing a snapshot cancels the write of the later entries that the log keeps.",
         file: "durability",
         original: "self.unwritten.map(|first| first.max(last.next()))",
         replacement: "None",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "log-write-overtakes-chunks",
         description: "New entries are written with the first queued snapshot change instead of the last.",
         file: "durability",
         original: "if let Some(first) = leftover {\n            let last = first.previous();\n            Some(LogWrite { first, last })\n        } else if self.snapshots.is_empty() {\n            self.unwritten.take().map(|first| LogWrite { first, last })\n        } else {\n            None\n        }",
         replacement: "if let Some(first) = leftover { Some(LogWrite { first, last: first.previous() }) } else { self.unwritten.take().map(|first| LogWrite { first, last }) }",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "early-report-marks-previous-write",
         description: "A write that is reported out of order marks the write before it as complete, and not itself.",
         file: "durability",
         original: "self.pending.get_mut(at)",
         replacement: "self.pending.get_mut(at.saturating_sub(1))",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "stale-chunk-round-echoed",
         description: "The reply to a snapshot chunk from an earlier term echoes that term's round.",
         file: "snapshot",
         original: "self.reply_to_chunk(leader, snapshot.last, 0, false, Round(0))",
         replacement: "self.reply_to_chunk(leader, snapshot.last, 0, false, round)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "kept-log-loses-configurations",
         description: "A follower that keeps its log after a snapshot forgets the configurations in that log.",
         file: "snapshot",
         original: "self.configurations.compact(last.index)",
         replacement: "self.configurations.reset(last.index, &snapshot.configuration)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "outgoing-snapshot-not-in-use",
         description: "An older snapshot that is still being sent to a follower is not reported as in use.",
         file: "snapshot",
         original: "leader.followers.as_slice()",
         replacement: "&leader.followers[..0]",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "uncommitted-removal-reported",
         description: "A server reports that it was removed before the removal is committed.",
         file: "membership",
         original: "self.was_member && *index <= self.commit && !latest.contains(self.config.id)",
         replacement: "self.was_member && !latest.contains(self.config.id)",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "catch-up-clock-not-restarted",
         description: "Each catch-up round is timed from the start of the first, so a learner under steady load never catches up.",
         file: "progress",
         original: "current.started = now",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "forwarded-read-uses-commit-index",
         description: "The leader answers a forwarded read with its commit index, even if it has not committed an entry in its term.",
         file: "read",
         original: "replies.push((follower, read, index))",
         replacement: "replies.push((follower, read, self.commit))",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "aborted-transfer-stays-joint",
         description: "A joint configuration that was committed during a leadership transfer is not left when the transfer times out.",
         file: "transfer",
         original: "self.check_configuration_committed()",
         replacement: "()",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "campaigns-not-switched-back-on",
         description: "Switching campaigns off takes effect immediately, but switching them on does not.",
         file: "config",
         original: "self.config.campaigns != campaigned",
         replacement: "campaigned && !self.config.campaigns",
     },
-    HandwrittenMutant {
+    PlantedMutant {
         name: "unload-evicts-unapplied",
         description: "Commands are evicted from memory once they are committed, even if they are not applied yet.",
         file: "apply",

@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-use super::catalog::HandwrittenMutant;
+use super::catalog::PlantedMutant;
 use super::{MEMORY_LIMIT_KIB, NO_MUTANT};
 use crate::project::{self, Outcome};
 
@@ -33,7 +33,7 @@ debug = false
 
 /// Checks that all witnesses pass without a mutant, and that each of `mutants` fails its own.
 /// `folder` contains the mutated core.
-pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
+pub fn verify(folder: &Path, mutants: &[(u32, &PlantedMutant)]) -> Outcome {
     let program = build_test_program(folder)?;
     let baseline = run(&program, NO_MUTANT, None)?;
     if !baseline.status.success() {
@@ -100,7 +100,7 @@ fn list_tests(program: &Path) -> Outcome<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-fn find_witness<'a>(list: &'a str, mutant: &HandwrittenMutant) -> Option<&'a str> {
+fn find_witness<'a>(list: &'a str, mutant: &PlantedMutant) -> Option<&'a str> {
     // The name of a test starts with its module.
     let suffix = format!("::{}", mutant.name.replace('-', "_"));
     list.lines()
