@@ -126,10 +126,14 @@ pub(super) fn stored(browser: &Browser<'_>) -> TestResult<Value> {
     browser.run(&format!("return ({STORED})"))
 }
 
-/// Waits until the origin has no worker, and only these caches. Browsers queue a worker's removal.
+/// Waits until the origin has no worker, and only these caches.
 pub(super) fn wait_until_only(browser: &Browser<'_>, caches: &str) -> TestResult {
+    // A worker's removal is queued behind the check for a newer one. Chromium gives that check its
+    // lowest priority, whose tasks it may defer for the first three minutes after its start.
+    const TIMEOUT: Duration = Duration::from_secs(200);
+
     let script = format!("return ({STORED}).then((names) => names.join() === '{caches}')");
-    let outcome = browser.wait("the removal", &script);
+    let outcome = browser.wait_up_to(TIMEOUT, "the removal", &script);
     let left = stored(browser)?;
     outcome.map(drop).map_err(|error| error.context(left))
 }
