@@ -36,7 +36,7 @@ jobs:
           restore-keys: site-tools-
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/configure-pages@v6
         id: pages
       # Add --with-findings only after the steps in RELEASING.md.

@@ -1,5 +1,5 @@
 # Runs the tests as a newcomer does: without caches, and not as root. They include the build that
-# `cargo xtask serve` makes. These runners come with Chrome, ChromeDriver, Node.js and Python.
+# `cargo xtask serve` makes. These runners come with Chrome and ChromeDriver.
 #
 # This is separate from test.yml, so that a new release of Rust cannot hold back the site.
 name: Quick start
@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-latest, rust: 1.88.0 }
+          - { os: ubuntu-latest, rust: 1.100.0 }
           - { os: ubuntu-latest, rust: stable, site: true }
           - { os: macos-latest, rust: stable }
     runs-on: ${{ matrix.os }}
@@ -33,6 +33,10 @@ jobs:
       - uses: ./.github/actions/rust
         with:
           version: ${{ matrix.rust }}
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v6
       - run: cargo xtask test
       - if: matrix.site
         run: cargo xtask site

@@ -68,7 +68,7 @@ jobs:
       - uses: ./.github/actions/rust
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/configure-pages@v6
         id: pages
       # Add --with-findings only after the steps in RELEASING.md.
@@ -120,8 +120,8 @@ jobs:
     steps:
       - uses: actions/setup-node@v6
         with:
-          # Trusted publishing needs npm 11.5.1.
-          node-version: ^24.5.0
+          # Trusted publishing needs npm 11.5.1 or later, which this includes.
+          node-version: 26
       - uses: actions/download-artifact@v7
         with:
           name: release-npm

@@ -3,8 +3,8 @@ description: Selects a Rust version. The default is the one that we lint, measur
 
 inputs:
   version:
-    description: A toolchain name, such as 1.88.0 or stable
-    default: "1.95.0"
+    description: A toolchain name, such as 1.100.0 or stable
+    default: "1.100.1"
 
 runs:
   using: composite

@@ -10,13 +10,11 @@ runs:
     - name: Let Git read the checkout, which belongs to another user
       shell: bash
       run: git config --global --add safe.directory '*'
-    - name: Install Python's venv module
-      shell: bash
-      run: apt-get update && apt-get install --yes --no-install-recommends python3-venv
+    - uses: actions/setup-python@v6
     - uses: ./.github/actions/rust
     - uses: actions/setup-node@v6
       with:
-        node-version: 22
+        node-version: 26
     - uses: actions/setup-go@v6
       with:
         go-version-file: adapters/etcd/go.mod

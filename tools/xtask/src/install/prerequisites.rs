@@ -8,7 +8,7 @@ use crate::process::{command, output, run};
 
 /// The release of Rust with which lints, sizes and instruction counts are checked. Each release has
 /// lints and generates code of its own.
-const REFERENCE_RUST_VERSION: &str = "1.95.0";
+const REFERENCE_RUST_VERSION: &str = "1.100.1";
 
 /// Something that must come from the system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
