@@ -24,12 +24,12 @@ const PAGE: &str = "docs/embed-docs.md";
 const PLAYER: &str = "https://example.com/raftworks/";
 const PYTHON_PACKAGES: [&str; 7] = [
     "mkdocs==1.6.1",
-    "mkdocs-material==9.6.14",
-    "sphinx==8.1.3",
-    "nbconvert==7.16.6",
-    "ipykernel==6.29.5",
-    "readme-renderer==44.0",
-    "cmarkgfm==2024.11.20",
+    "mkdocs-material==9.8.4",
+    "sphinx==9.2.0",
+    "nbconvert==7.18.0",
+    "ipykernel==7.4.0",
+    "readme-renderer==46.0",
+    "cmarkgfm==2025.10.22",
 ];
 /// webpack is pinned because some later versions break Docusaurus 3.
 const DOCUSAURUS_PACKAGES: [&str; 5] = [

@@ -8,27 +8,27 @@ use std::process::Stdio;
 
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, host_triple};
+use crate::process::{command, host_triple, output};
 
 /// The release of Trunk to which the checksums belong.
-const TRUNK: &str = "0.21.14";
+const TRUNK: &str = "0.22.1";
 /// SHA-256 of Trunk's release archive for each target triple.
 const ARCHIVES: [(&str, &str); 4] = [
     (
         "aarch64-apple-darwin",
-        "764e299dd50d89442a4e96a236349f57961984b701e74d3dbdb39cd1c9f5101e",
+        "18e381936c848700fefb9ee3f64f362419fab700200eefee323ebc0d00a8e9db",
     ),
     (
         "aarch64-unknown-linux-gnu",
-        "b1d8e60e454f7fc182d9a4d95d1506ffbae947d8ba90f8f6f02da93b60f980f9",
+        "b4017d1e0bfcffb4f4bee2be37c48def21e6e6896c3d0f503c43c42f714e57ea",
     ),
     (
         "x86_64-apple-darwin",
-        "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95",
+        "55b5cf2d6a23201f555cc561cc07157989581cc720a260505f8e98aae67abcf7",
     ),
     (
         "x86_64-unknown-linux-gnu",
-        "f2b4680cd239693a646a2795e4633c625328d7b2a044fbe749fa3a2fe9e7036b",
+        "2ab8d548fd5ed9cda50906f61fd8654204e7893bd52ebbfd90533862b7d71ee1",
     ),
 ];
 
@@ -47,7 +47,17 @@ pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     let Some(archive) = download(&url) else {
         return false;
     };
-    unpack(&archive, digest, folder)
+    unpack(&archive, digest, folder) && keep_if_it_starts(&folder.join(name))
+}
+
+/// Returns whether `program` starts, and deletes it otherwise. The binary for Linux needs a newer
+/// glibc than that of Debian 12.
+fn keep_if_it_starts(program: &Path) -> bool {
+    let starts = output(command(program).arg("--version")).is_some();
+    if !starts {
+        let _ = std::fs::remove_file(program);
+    }
+    starts
 }
 
 fn download(url: &str) -> Option<Vec<u8>> {
@@ -114,6 +124,9 @@ mod tests {
             std::fs::read_to_string(bin.join("tool")).unwrap(),
             "a program"
         );
+
+        assert!(!keep_if_it_starts(&bin.join("tool")));
+        assert!(!bin.join("tool").exists());
         std::fs::remove_dir_all(&folder).unwrap();
     }
 }
