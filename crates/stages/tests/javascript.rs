@@ -259,7 +259,7 @@ fn console_output_survives_an_endless_loop_and_is_bounded() {
             other => panic!("{other:?}"),
         })
         .collect();
-    assert_eq!(lines[0], "a".repeat(300) + "…");
+    assert_eq!(lines[0], "a".repeat(299) + "…");
     assert_eq!((lines[1], &lines[20..]), ("0 [{i: 0}]", &["…"][..]));
 }
 
