@@ -296,7 +296,7 @@ impl Observer for Checks {
         result: Option<&ApplyResult>,
         store: &Store,
     ) {
-        let summary = result.map(ApplySummary::from).unwrap_or_default();
+        let summary = result.map_or_default(ApplySummary::from);
         self.safety
             .on_applied(server, entry, summary, store.digest());
     }
@@ -394,7 +394,7 @@ impl Observer for Checks {
         result: Option<&ApplyResult>,
         store: &Store,
     ) {
-        let summary = result.map(ApplySummary::from).unwrap_or_default();
+        let summary = result.map_or_default(ApplySummary::from);
         self.safety
             .on_external_apply(node, entry, summary, store.digest());
     }

@@ -139,8 +139,7 @@ fn parameter(fragment: &str, name: &str, nth: usize) -> String {
     form_urlencoded::parse(fragment.trim_start_matches('#').as_bytes())
         .filter(|(key, _)| key == name)
         .nth(nth)
-        .map(|(_, value)| value.into_owned())
-        .unwrap_or_default()
+        .map_or_default(|(_, value)| value.into_owned())
 }
 
 /// Locates the first parameter called `name` in `url`, counting characters. Without one, the range

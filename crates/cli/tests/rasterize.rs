@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::{Options, Tree};
+use resvg::usvg::{Options, Resolvers, Tree};
 
 use crate::common::{file, raftworks, stderr, stdout, temp_path, words};
 
@@ -41,7 +41,8 @@ type Rasterizer = fn(&str) -> Pixmap;
 #[test]
 fn images_are_right_in_resvg() {
     check_images(|svg| {
-        let tree = Tree::from_str(svg, &Options::default()).expect("valid SVG");
+        let tree =
+            Tree::from_str(svg, &Options::default(), &Resolvers::default()).expect("valid SVG");
         let size = tree.size().to_int_size();
         let mut image = Pixmap::new(size.width(), size.height()).expect("a size");
         resvg::render(&tree, Transform::default(), &mut image.as_mut());

@@ -118,5 +118,5 @@ fn publish_query(ui: &UiContext, query: String) {
 /// Returns the URL's parameters. They never name the user's own stage, because a bookmark or a
 /// restored browser tab would later switch back to it.
 fn url_query(shared: Option<&SharedCode>) -> String {
-    shared.map(SharedCode::query).unwrap_or_default()
+    shared.map_or_default(SharedCode::query)
 }

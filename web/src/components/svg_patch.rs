@@ -200,7 +200,7 @@ impl MountedPart {
 
     fn write_attributes(&self, before: Option<&SvgPart>) {
         // A new element has no attributes, which is what empty values stand for.
-        let old = before.map(attributes).unwrap_or_default();
+        let old = before.map_or_default(attributes);
         for ((name, value), (_, old_value)) in attributes(&self.part).into_iter().zip(old) {
             if value != old_value {
                 self.write_attribute(name, value);
@@ -210,9 +210,7 @@ impl MountedPart {
         let range = slider_range(&self.part);
         if range != before.and_then(slider_range) {
             let names = ["aria-valuemin", "aria-valuenow", "aria-valuemax"];
-            let values = range
-                .map(|range| range.map(|value| value.to_string()))
-                .unwrap_or_default();
+            let values = range.map_or_default(|range| range.map(|value| value.to_string()));
             for (name, value) in names.into_iter().zip(values) {
                 self.write_attribute(name, &value);
             }

@@ -59,9 +59,7 @@ fn RunLinks(ui: &UiContext) -> Html {
     });
 
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
-    let start_fragment = decode(fragment)
-        .map(|link| from_start(ui.state.tab, link))
-        .unwrap_or_default();
+    let start_fragment = decode(fragment).map_or_default(|link| from_start(ui.state.tab, link));
     let start_link = [url, "#", &start_fragment].concat();
 
     let dir = escape::html(directory(url));

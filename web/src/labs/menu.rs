@@ -18,7 +18,7 @@ pub(super) fn menu<P: LabParameters>(
     let current = P::of(&ui.state);
     let selected = items.iter().find(|(_, parameters)| *parameters == current);
     // If no item has the current parameters, the empty value leaves the menu without a selection.
-    let value = selected.map(|(text, _)| text.clone()).unwrap_or_default();
+    let value = selected.map_or_default(|(text, _)| text.clone());
     let choices: Vec<(AttrValue, AttrValue)> = items
         .iter()
         .map(|(text, _)| (text.clone().into(), text.clone().into()))

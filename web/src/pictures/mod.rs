@@ -109,7 +109,7 @@ fn animation_controls(exporter: &Rc<Exporter>) -> Html {
 
     let has_begun = !exporter.starts.all.is_empty();
     let note = if has_begun {
-        cuts.as_ref().map(length_note).unwrap_or_default()
+        cuts.as_ref().map_or_default(length_note)
     } else {
         t!("export-not-started").to_owned()
     };

@@ -30,7 +30,7 @@ impl WebWorker {
         let listeners = ["message", "error"].map(|name| {
             let on_message = Rc::clone(&on_message);
             Listener::new(&worker, name, move |event| {
-                on_message(event.dyn_ref().map(MessageEvent::data).unwrap_or_default());
+                on_message(event.dyn_ref().map_or_default(MessageEvent::data));
             })
         });
 

@@ -52,6 +52,7 @@ macro_rules! split_point {
                 Some($module $table)
             }
 
+            #[allow(clippy::unused_async_trait_impl, reason = "it waits only in a split build")]
             async fn fetch() -> Option<Self> {
                 #[cfg(feature = "split")]
                 return $name().await.ok();

@@ -233,7 +233,9 @@ impl Coverage {
         ];
         reasons.map(|reason| {
             self.counts[MESSAGES_OFFSET..DECISIONS_OFFSET]
-                .chunks_exact(DELIVERY_OUTCOMES.len())
+                .as_chunks::<{ DELIVERY_OUTCOMES.len() }>()
+                .0
+                .iter()
                 .map(|outcomes| outcomes[FIRST_LOSS + loss_index(reason)])
                 .sum()
         })

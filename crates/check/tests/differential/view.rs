@@ -115,7 +115,7 @@ impl ServerView {
 
 /// Returns the compacted entries of a server that has appended and compacted some in one event.
 fn unseen_prefix(host: &Host, before: Option<&ServerView>) -> Vec<PlainEntry> {
-    let mut log = before.map(|view| view.log.to_vec()).unwrap_or_default();
+    let mut log = before.map_or_default(|view| view.log.to_vec());
     for entry in host.disk().pending().flat_map(|write| &write.entries) {
         log.truncate(entry.index.previous().0 as usize);
         log.push(plain_entry(entry));
@@ -128,10 +128,7 @@ fn unseen_prefix(host: &Host, before: Option<&ServerView>) -> Vec<PlainEntry> {
 fn disk_log(host: &Host, prefixes: &LogPrefixes, before: Option<&ServerView>) -> Vec<PlainEntry> {
     let disk = host.disk();
     let entries: Vec<_> = disk.entries().collect();
-    let covered = disk
-        .snapshot()
-        .map(|snapshot| snapshot.last)
-        .unwrap_or_default();
+    let covered = disk.snapshot().map_or_default(|snapshot| snapshot.last);
     let first = entries
         .first()
         .map_or(covered.index.0 + 1, |entry| entry.index.0);

@@ -4,8 +4,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Command};
-use clap_mangen::Man;
-use clap_mangen::roff::{Roff, roman};
 
 use crate::diagnostic::io_error;
 use crate::output::SUCCESS;
@@ -38,34 +36,11 @@ fn write_pages(command: &Command, name: &str, dir: &Path) -> Result<(), String> 
 }
 
 fn write_page(command: &Command, path: &Path) -> io::Result<()> {
-    let page = Man::new(command.clone());
-    let mut text = Vec::new();
-    page.render_title(&mut text)?;
-    page.render_name_section(&mut text)?;
-    synopsis(command).to_writer(&mut text)?;
-    page.render_description_section(&mut text)?;
-    page.render_options_section(&mut text)?;
-
-    if command.has_subcommands() {
-        page.render_subcommands_section(&mut text)?;
-    }
-    if command.get_after_help().is_some() {
-        page.render_extra_section(&mut text)?;
-    }
-    if command.get_version().is_some() {
-        page.render_version_section(&mut text)?;
-    }
-    raftworks_harness::replace_file(path, text)
-}
-
-/// Returns the usage of `--help`. The synopsis of `clap_mangen` omits the values of options, and the
-/// `--` before a command.
-fn synopsis(command: &Command) -> Roff {
+    // The synopsis that `clap_mangen` derives omits the `--` before a command.
     let usage = command.clone().render_usage().to_string();
-    let mut roff = Roff::new();
-    roff.control("SH", ["SYNOPSIS"]);
-    for line in usage.trim_start_matches("Usage:").lines() {
-        roff.text([roman(line.trim())]).control("br", []);
-    }
-    roff
+    let usage = usage.trim_start_matches("Usage:").to_owned();
+
+    let mut text = Vec::new();
+    clap_mangen::Man::new(command.clone().override_usage(usage)).render(&mut text)?;
+    raftworks_harness::replace_file(path, text)
 }

@@ -167,7 +167,7 @@ fn state(panel: &CallPanel) -> String {
 }
 
 fn state_row(row: &StateRow) -> Vec<String> {
-    let cell = |value: Option<&StateValue>| value.map(ToString::to_string).unwrap_or_default();
+    let cell = |value: Option<&StateValue>| value.map_or_default(ToString::to_string);
     let flag = if row.is_wrong { "<-- wrong" } else { "" };
     vec![
         row.name.clone(),

@@ -373,7 +373,7 @@ impl Report {
                 && self.wording.can_acknowledge()
                 && !self.capabilities.elections_only,
             unchecked_recovery: self.has_unchecked_recovery(result),
-            fault_steps: fault_steps.map(FaultTotals::from).unwrap_or_default(),
+            fault_steps: fault_steps.map_or_default(FaultTotals::from),
             never_checked: Gaps::new(&self.guarantee_gaps()),
             checks_off: Gaps::new(&self.description_gaps()),
             ..Tally::of_run(result.seed, failure, result.inconclusive)

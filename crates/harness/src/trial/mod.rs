@@ -192,8 +192,7 @@ impl Trial {
             recording,
             servers: servers::describe(world, &lives),
             circumstances: failure
-                .map(|failure| circumstances::describe(outcome, &lives, failure))
-                .unwrap_or_default(),
+                .map_or_default(|failure| circumstances::describe(outcome, &lives, failure)),
             follows_disorder: failure.is_some_and(|failure| follows_disorder(world, failure.event)),
             lives,
         }

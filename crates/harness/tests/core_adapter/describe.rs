@@ -10,10 +10,7 @@ use raftworks_harness::{
 use super::Command;
 
 pub(super) fn status(server: &Server<Command, ()>) -> Status {
-    let snapshot = server
-        .snapshot()
-        .map(|snapshot| snapshot.last)
-        .unwrap_or_default();
+    let snapshot = server.snapshot().map_or_default(|snapshot| snapshot.last);
     let followers = server.followers().iter().map(|follower| Progress {
         id: follower.id().0,
         match_index: follower.match_index().0,

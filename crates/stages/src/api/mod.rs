@@ -308,8 +308,7 @@ impl Call {
         let handler = self.trigger.handler();
         let position = error
             .line()
-            .map(|line| format!(" on line {line}"))
-            .unwrap_or_default();
+            .map_or_default(|line| format!(" on line {line}"));
         format!("{handler}: {error}{position}")
     }
 

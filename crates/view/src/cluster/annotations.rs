@@ -123,8 +123,7 @@ pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
         let term = cx
             .world
             .host(arrow.from)
-            .map(|host| host.node().term())
-            .unwrap_or_default();
+            .map_or_default(|host| host.node().term());
         let class = classes(
             &["cause-arrow agreement", &term_class(term)],
             &[(arrow.is_faulty, "decisive")],

@@ -145,8 +145,7 @@ impl Landmark<'_> {
             }) => t!("export-start-leader", server),
             Landmark::Mark(mark) => run
                 .event_at(mark.number)
-                .map(|event| describe::event_sentence(&event).text)
-                .unwrap_or_default(),
+                .map_or_default(|event| describe::event_sentence(&event).text),
         };
         t!(
             "export-start",

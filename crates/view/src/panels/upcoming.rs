@@ -102,7 +102,7 @@ impl UpcomingRow {
         UpcomingRow {
             key,
             in_us: at.map(|at| at.0.saturating_sub(now_us)),
-            time: at.map(|at| i18n::time(at.0)).unwrap_or_default(),
+            time: at.map_or_default(|at| i18n::time(at.0)),
             kind,
             term_class: String::new(),
             text,

@@ -150,11 +150,7 @@ impl RecordedRun {
         }
 
         if let Some(unmet) = &self.unmet_expectation {
-            let outcome = unmet
-                .failure
-                .as_ref()
-                .map(ToString::to_string)
-                .unwrap_or_default();
+            let outcome = unmet.failure.as_ref().map_or_default(ToString::to_string);
             let details = t!("recording-expectation-details", line = unmet.text, outcome);
             return (t!("recording-expectation").to_owned(), details);
         }

@@ -48,11 +48,7 @@ impl Position {
         Position {
             moment: run.moment(),
             events: run.frontier(),
-            event: run
-                .world()
-                .last_event()
-                .map(event_caption)
-                .unwrap_or_default(),
+            event: run.world().last_event().map_or_default(event_caption),
             is_playing: playhead.playing,
             has_ended: player.read(Playback::has_ended),
             notice: player.notice(),

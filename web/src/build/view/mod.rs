@@ -95,8 +95,8 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
                 tested={state.result().map(|result| Rc::clone(&result.code.source))}
                 syntax_error={outcome.and_then(Outcome::error_position)}
             />
-            { outcome.filter(|_| !frame.is_edited).map(load_error).unwrap_or_default() }
-            { run.map(|run| call_panel::render(frame, run, call.as_ref())).unwrap_or_default() }
+            { outcome.filter(|_| !frame.is_edited).map_or_default(load_error) }
+            { run.map_or_default(|run| call_panel::render(frame, run, call.as_ref())) }
         </div>
     }
 }
@@ -220,7 +220,7 @@ fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
 
 fn cluster(frame: &Frame<'_>) -> Html {
     let step = frame.paused_step();
-    let highlights = step.map(|step| step.highlights.clone()).unwrap_or_default();
+    let highlights = step.map_or_default(|step| step.highlights.clone());
     let options = Rc::new(DisplayOptions {
         selection: frame.ui.state.selection,
         violation_labels: highlights.servers,

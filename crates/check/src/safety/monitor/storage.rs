@@ -109,9 +109,7 @@ impl Storage {
 }
 
 fn snapshot_end(node: &CoreNode) -> Position {
-    node.snapshot()
-        .map(|snapshot| snapshot.last)
-        .unwrap_or_default()
+    node.snapshot().map_or_default(|snapshot| snapshot.last)
 }
 
 /// Returns the end of the log that a server must recover from `disk`, whose snapshot ends at

@@ -199,9 +199,7 @@ impl RaftSystem {
     pub(super) fn finish(self, world: &ScenarioWorld, digest: Digest) -> FinalState {
         let latest = self.servers.iter().max_by_key(|machine| machine.applied);
         FinalState {
-            data: latest
-                .map(|machine| machine.data.clone())
-                .unwrap_or_default(),
+            data: latest.map_or_default(|machine| machine.data.clone()),
             converged: self.has_converged(world),
             servers: applying_servers(world).collect(),
             history: self.history,

@@ -124,8 +124,7 @@ impl Disk {
     pub fn covered(&self) -> Position {
         self.snapshot
             .as_ref()
-            .map(|snapshot| snapshot.last)
-            .unwrap_or_default()
+            .map_or_default(|snapshot| snapshot.last)
     }
 
     /// Returns the entry at `index`, unless it is compacted.

@@ -155,7 +155,7 @@ impl Cli {
         command.stdout(Stdio::null()).stderr(stderr);
 
         let text = format_command(&command);
-        let result = command.spawn().and_then(|mut child| child.wait4());
+        let result = command.spawn().and_then(Wait4::wait4);
         let result = result.map_err(|error| format!("{text}: {error}"))?;
 
         // A command that fails for another reason would look cheap.
