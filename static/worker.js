@@ -3,7 +3,8 @@
 // web/src/build/worker.rs define them. The page terminates it.
 const wasm = (async () => {
   const module = await import("./raftworks-web.js");
-  await module.default({ module_or_path: new URL("raftworks-web_bg.wasm", import.meta.url) });
+  const response = await fetch(new URL("raftworks-web_bg.wasm", import.meta.url));
+  await module.default({ module_or_path: await response.arrayBuffer() });
   return module;
 })();
 
