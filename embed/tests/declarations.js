@@ -211,7 +211,8 @@ async function checkMethods(player) {
 
 /** Uses every declared member, and causes every declared event. The last player fails on purpose. */
 export async function testDeclarations() {
-  const text = 'servers 3\nat 1ms campaign 1\nat 300ms say "Crash it"\nthen invite crash 1';
+  const text =
+    'servers 3\nat 1ms campaign 1\nat 300ms say "Crash it"\nthen invite crash 1\nthen after 1ms say "Down."';
   const figure = addPlayer({ text, ui: "button", theme: "dark", loading: "eager" });
   checkProperties(figure);
   await checkMethods(figure);
