@@ -133,7 +133,10 @@ impl<'a> Element<'a> {
         })
     }
 
-    /// Converts the dashes of a path with `pathLength="1"`, which only browsers support.
+    /// Converts the dashes of a path with `pathLength="1"`, which some renderers ignore.
+    ///
+    /// The pattern is listed twice: in fractions, and then in pixels. The fractions cover the whole
+    /// path where `pathLength` counts, and only its first pixel elsewhere.
     fn dashes_in_pixels(&self, ancestors: &[Element<'_>]) -> Option<String> {
         self.get("pathLength")?;
         let length = path_length(self.get("d")?)?;
@@ -144,8 +147,13 @@ impl<'a> Element<'a> {
         // A timer or a trail is a single dash, of which the group's offset hides a fraction.
         let offset = ancestors.last()?.get("stroke-dashoffset");
         let hidden: f64 = offset.unwrap_or("0").parse().ok()?;
+        let periods = (1.0 / (dash + gap)).round().max(1.0) as usize;
+
+        let gap_within_path = gap.min(1.0 + hidden - dash);
+        let fractions = format!("{} {} ", Fixed(dash, 4), Fixed(gap_within_path, 4));
         let [dash, gap] = [dash - hidden, gap].map(|part| Fixed(part.max(0.0) * length, 2));
-        Some(format!("{dash} {gap}"))
+        let all = fractions.repeat(periods) + &format!("{dash} {gap} ").repeat(periods);
+        Some(all.trim_end().to_owned())
     }
 }
 
