@@ -210,16 +210,14 @@ fn ignored_tests(filters: &[&str]) -> TaskResult {
 }
 
 fn no_std() -> TaskResult {
-    for target in ["wasm32v1-none", "thumbv7em-none-eabihf"] {
-        tools::rustup_target(target, "needed to check that the core builds as no_std")?;
+    const TARGET: &str = "x86_64-unknown-none";
+    tools::rustup_target(TARGET, "needed to check that the core builds as no_std")?;
 
-        // Deny warnings: without the `ablation` feature some code may be unused, and users of the
-        // crate would see that.
-        run_command(
-            cargo(&["build", "--quiet", "--package", "raftworks-core"])
-                .args(["--target", target])
-                .env("RUSTFLAGS", "-D warnings"),
-        )?;
-    }
-    Ok(())
+    // Deny warnings: without the `ablation` feature some code may be unused, and users of the
+    // crate would see that.
+    run_command(
+        cargo(&["build", "--quiet", "--package", "raftworks-core"])
+            .args(["--target", TARGET])
+            .env("RUSTFLAGS", "-D warnings"),
+    )
 }
