@@ -123,11 +123,14 @@ pub(super) fn earlier_tabs(browser: &Browser<'_>, server: &TestServer) -> TestRe
     browser.click("[data-action=reload]")?;
     browser.wait("the reload", "return !versions.includes(1)")?;
     browser.wait_ready()?;
+
+    // The labs' style sheet is the last one. Firefox reuses that of the earlier page, until the
+    // page has replaced it.
+    let is_current = "return getComputedStyle(document.body).getPropertyValue('--version') == 2";
+    browser.wait("the labs' styles", is_current)?;
     check_version(browser, 2)?;
 
-    // The labs' style sheet is the last one, and the earlier page has loaded it too.
     visit(browser, &host.url("/raftworks/#tab=labs"))?;
-    let is_current = "return getComputedStyle(document.body).getPropertyValue('--version') == 2";
     browser.wait("the labs' styles", is_current).map(drop)
 }
 
