@@ -29,7 +29,7 @@ const PYTHON_PACKAGES: [&str; 7] = [
     "nbconvert==7.18.0",
     "ipykernel==7.4.0",
     "readme-renderer==46.0",
-    "cmarkgfm==2025.10.22",
+    "comrak==0.0.16",
 ];
 /// webpack is pinned because some later versions break Docusaurus 3.
 const DOCUSAURUS_PACKAGES: [&str; 5] = [

@@ -16,7 +16,7 @@ use crate::process::{command, output, path_with, run};
 const BINARYEN_VERSION: &str = "132.0.0";
 const ESBUILD_VERSION: &str = "0.28.2";
 const SPLITTER_VERSION: &str = "0.2.4";
-const WASM_PACK_VERSION: &str = "0.15.2";
+const WASM_PACK_VERSION: &str = "0.15.1";
 const AXE_VERSION: &str = "4.14.2";
 const ACTIONLINT_VERSION: &str = "1.7.12";
 /// Python package that downloads the official binary of that actionlint version.
