@@ -19,7 +19,7 @@ struct PlanReport {
     /// overlap.
     one_at_a_time: Option<Vec<PlanStep>>,
     joint_consensus: Vec<PlanStep>,
-    /// Why etcd, or some of its releases, would refuse `one_at_a_time`.
+    /// The reason that etcd, or some of its releases, would refuse `one_at_a_time`.
     #[serde(skip_serializing_if = "Option::is_none")]
     etcd_refusal: Option<String>,
 }
