@@ -37,7 +37,7 @@ fn membership_plan_says_when_etcd_would_refuse_it() {
         ),
         (
             "1,2,3,4,5 --to 1,2,3,4,6 --down 4,5",
-            Some("Releases of etcd before April 2026 refuse \"add learner 6\" with 1 of 4"),
+            Some("etcd before 3.5.30 and 3.6.11 refuses \"add learner 6\" with 1 of 4"),
         ),
         (
             "1,2,3,4,5 --to 1,2,3,4,5,6 --down 4,5",

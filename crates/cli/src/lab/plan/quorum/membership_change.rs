@@ -77,7 +77,7 @@ pub(super) fn run(
 /// Says which step etcd's `--strict-reconfig-check` refuses while `down` voters are down.
 ///
 /// etcd adds a member, even a learner, only if the running voters would be a majority with one more
-/// voter. Before April 2026, it required all voters.
+/// voter. Before 3.5.30 and 3.6.11, it required all voters.
 fn etcd_refusal(steps: &[MembershipStep], down: usize) -> Option<String> {
     if down == 0 {
         return None;
@@ -91,7 +91,7 @@ fn etcd_refusal(steps: &[MembershipStep], down: usize) -> Option<String> {
     let subject = if voters - down < Quorums::majority(voters + 1).commit {
         "etcd refuses"
     } else {
-        "Releases of etcd before April 2026 refuse"
+        "etcd before 3.5.30 and 3.6.11 refuses"
     };
     Some(format!(
         "{subject} \"{change}\" with {down} of {voters} voters down. Restart or remove those first."
