@@ -8,34 +8,34 @@ use std::process::Stdio;
 
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, host_triple, output};
+use crate::process::{command, host_triple};
 
 /// The release of Trunk to which the checksums belong.
 const TRUNK: &str = "0.22.1";
-/// SHA-256 of Trunk's release archive for each target triple.
+/// SHA-256 of Trunk's release archive for each target triple. Those for Linux are the static builds,
+/// because the others need a newer glibc than that of Debian 12.
 const ARCHIVES: [(&str, &str); 4] = [
     (
         "aarch64-apple-darwin",
         "18e381936c848700fefb9ee3f64f362419fab700200eefee323ebc0d00a8e9db",
     ),
     (
-        "aarch64-unknown-linux-gnu",
-        "b4017d1e0bfcffb4f4bee2be37c48def21e6e6896c3d0f503c43c42f714e57ea",
+        "aarch64-unknown-linux-musl",
+        "8c84a939aaf48bbdac2d78195c932adb319e610fb2cbf791bae07b2660cf3e46",
     ),
     (
         "x86_64-apple-darwin",
         "55b5cf2d6a23201f555cc561cc07157989581cc720a260505f8e98aae67abcf7",
     ),
     (
-        "x86_64-unknown-linux-gnu",
-        "2ab8d548fd5ed9cda50906f61fd8654204e7893bd52ebbfd90533862b7d71ee1",
+        "x86_64-unknown-linux-musl",
+        "a1fe5cd6b053f5a76f66b598d296022a7f06f56def6013cc16cd6897d53f5363",
     ),
 ];
 
 /// Returns whether it has put the tool into `folder`. Only the pinned Trunk is available this way.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
-    let host = host_triple().unwrap_or_default();
-    let Some((_, digest)) = ARCHIVES.iter().find(|(triple, _)| *triple == host) else {
+    let Some((triple, digest)) = archive_for(&host_triple().unwrap_or_default()) else {
         return false;
     };
     if name != "trunk" || version != TRUNK {
@@ -43,21 +43,17 @@ pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     }
 
     let releases = "https://github.com/trunk-rs/trunk/releases/download";
-    let url = format!("{releases}/v{version}/trunk-{host}.tar.gz");
+    let url = format!("{releases}/v{version}/trunk-{triple}.tar.gz");
     let Some(archive) = download(&url) else {
         return false;
     };
-    unpack(&archive, digest, folder) && keep_if_it_starts(&folder.join(name))
+    unpack(&archive, digest, folder)
 }
 
-/// Returns whether `program` starts, and deletes it otherwise. The binary for Linux needs a newer
-/// glibc than that of Debian 12.
-fn keep_if_it_starts(program: &Path) -> bool {
-    let starts = output(command(program).arg("--version")).is_some();
-    if !starts {
-        let _ = std::fs::remove_file(program);
-    }
-    starts
+/// Returns the row of [`ARCHIVES`] whose program runs on `host`.
+fn archive_for(host: &str) -> Option<(&'static str, &'static str)> {
+    let wanted = host.replace("-linux-gnu", "-linux-musl");
+    ARCHIVES.into_iter().find(|(triple, _)| *triple == wanted)
 }
 
 fn download(url: &str) -> Option<Vec<u8>> {
@@ -107,6 +103,24 @@ mod tests {
     }
 
     #[test]
+    fn linux_gets_the_static_build() {
+        for (host, expected) in [
+            (
+                "x86_64-unknown-linux-gnu",
+                Some("x86_64-unknown-linux-musl"),
+            ),
+            (
+                "aarch64-unknown-linux-musl",
+                Some("aarch64-unknown-linux-musl"),
+            ),
+            ("aarch64-apple-darwin", Some("aarch64-apple-darwin")),
+            ("riscv64gc-unknown-linux-gnu", None),
+        ] {
+            assert_eq!(archive_for(host).map(|(triple, _)| triple), expected);
+        }
+    }
+
+    #[test]
     fn unpacks_only_archives_with_the_expected_checksum() {
         let folder = std::env::temp_dir().join(format!("raftworks-{}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
@@ -124,9 +138,6 @@ mod tests {
             std::fs::read_to_string(bin.join("tool")).unwrap(),
             "a program"
         );
-
-        assert!(!keep_if_it_starts(&bin.join("tool")));
-        assert!(!bin.join("tool").exists());
         std::fs::remove_dir_all(&folder).unwrap();
     }
 }
