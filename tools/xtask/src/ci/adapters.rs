@@ -73,7 +73,7 @@ fn require_recent_go() -> TaskResult {
     require(&[GO])?;
     let setting = output(command("go").args(["env", "GOTOOLCHAIN"]));
     if setting.is_none_or(|setting| setting.trim().is_empty()) {
-        return Err("Go 1.21 or later is needed; see https://go.dev/doc/install".to_owned());
+        return Err("Go 1.27 or later is needed; see https://go.dev/doc/install".to_owned());
     }
     Ok(())
 }
