@@ -93,14 +93,30 @@ pub(super) fn validate(
         }
 
         let mismatch = check_reference(reference, references, &names, scenario)?;
-        Some(ParseError {
-            line: reference.line,
-            column: reference.column,
-            found: Some(shorten(&reference.found)),
-            expected: mismatch.expected,
-            suggestion: mismatch.suggestion,
-        })
+        Some(reference_error(reference, mismatch))
     })
+}
+
+/// Fails at the first of `references` that is a name other than `names`.
+pub(super) fn validate_names(references: &[Reference], names: &[&str]) -> Result<(), ParseError> {
+    for reference in references {
+        if reference.kind == ReferenceKind::Name
+            && let Some(mismatch) = check_name(reference, names)
+        {
+            return Err(reference_error(reference, mismatch));
+        }
+    }
+    Ok(())
+}
+
+fn reference_error(reference: &Reference, mismatch: Mismatch) -> ParseError {
+    ParseError {
+        line: reference.line,
+        column: reference.column,
+        found: Some(shorten(&reference.found)),
+        expected: mismatch.expected,
+        suggestion: mismatch.suggestion,
+    }
 }
 
 /// Returns an error for each initial log that Raft cannot produce, at the offending entry. The

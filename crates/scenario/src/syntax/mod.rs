@@ -60,7 +60,7 @@ use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::lines::{lines, lines_with_ends};
-use super::validate::{Reference, ReferenceKind, validate, validate_logs};
+use super::validate::{Reference, ReferenceKind, validate, validate_logs, validate_names};
 use crate::syntax_tree::{Directive, RunAction, RunCaption, ScenarioStep, Schedule};
 
 /// Maximum size of the input text, in bytes.
@@ -110,7 +110,8 @@ impl Scenario {
     ///
     /// # Errors
     ///
-    /// Returns an error if `text` is too long or is not an action.
+    /// Returns an error if `text` is too long, is not an action, or uses a name that this scenario
+    /// does not define.
     pub fn parse_actions(&self, text: &str) -> Parsed<Vec<Action>> {
         check_size(text)?;
         let names = self.server_like_names();
@@ -118,19 +119,29 @@ impl Scenario {
         let action = action(&mut line)?;
         line.require_end()?;
 
-        Ok(match way_back(&action, &line) {
+        let actions = match way_back(&action, &line) {
             Some(back) => vec![action, back],
             None => vec![action],
-        })
+        };
+
+        // The article in "crash the leader" parses as a name, which selects no server.
+        let mut references = line.into_references();
+        references.retain(|reference| !matches!(&*reference.found.to_lowercase(), "a" | "the"));
+        validate_names(&references, &self.names())?;
+        Ok(actions)
     }
 
     /// Returns the names that the scenario defines and that look like a server, such as `s3`.
     pub(super) fn server_like_names(&self) -> Vec<&str> {
+        let mut names = self.names();
+        names.retain(|name| parse_server(name).is_some());
+        names
+    }
+
+    fn names(&self) -> Vec<&str> {
         let mut names = Vec::new();
         for step in &self.steps {
-            if let Directive::Name { name, .. } = &step.directive
-                && parse_server(name).is_some()
-            {
+            if let Directive::Name { name, .. } = &step.directive {
                 names.push(name.as_str());
             }
         }

@@ -49,7 +49,7 @@ fn a_query_is_a_line_a_search_or_an_explained_error() {
         ("partition 1 | 2 3", Some("partition 1 | 2 3"), None),
         ("loss 50%", Some("loss 50%"), None),
         ("wipe disk", Some("Wipe disk: S1"), None),
-        ("crash S3", Some("Crash: S3"), None),
+        ("crash S3", Some("crash S3"), None),
         ("Latency 50 ms", Some("Latency 50 ms"), None),
         ("Pause S1", None, Some("has no effect now")),
         ("latency 1,5ms", None, Some("a comma in a number")),
