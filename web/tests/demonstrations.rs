@@ -288,23 +288,28 @@ async fn snapshot() {
     lecture.assert_history(&["S1 takes a snapshot", "S5 installs a snapshot from S1"]);
 }
 
-/// Playback skips idle time, so a long election timeout would not keep the servers waiting.
-#[wasm_bindgen_test]
-async fn an_exam_question_waits_for_the_lecturer() {
-    let guide = include_str!("../../docs/teach-a-course.md");
-    let (_, example) = guide.split_once("```raft\n").unwrap();
-    let (question, _) = example.split_once("```").unwrap();
-    let lecture = Lecture(Page::scenario(question).await);
-    let logs = lecture.logs();
+mod slow {
+    use super::*;
 
-    lecture.then("Play").await;
-    lecture.0.advance(10_000).await;
-    lecture.then("S3, Start election, Cluster").await;
-    lecture.0.wait_for_text("its log is behind (3 times)").await;
-    lecture.0.advance(10_000).await;
-    assert_eq!(lecture.logs(), logs);
+    /// Playback skips idle time, so a long election timeout would not keep the servers waiting.
+    #[wasm_bindgen_test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    async fn an_exam_question_waits_for_the_lecturer() {
+        let guide = include_str!("../../docs/teach-a-course.md");
+        let (_, example) = guide.split_once("```raft\n").unwrap();
+        let (question, _) = example.split_once("```").unwrap();
+        let lecture = Lecture(Page::scenario(question).await);
+        let logs = lecture.logs();
 
-    lecture.then("S2, Start election, Cluster").await;
-    let has_leader = || lecture.0.count("[data-key=server-2].leader") == 1;
-    lecture.0.advance_until(has_leader).await;
+        lecture.then("Play").await;
+        lecture.0.advance(10_000).await;
+        lecture.then("S3, Start election, Cluster").await;
+        lecture.0.wait_for_text("its log is behind (3 times)").await;
+        lecture.0.advance(10_000).await;
+        assert_eq!(lecture.logs(), logs);
+
+        lecture.then("S2, Start election, Cluster").await;
+        let has_leader = || lecture.0.count("[data-key=server-2].leader") == 1;
+        lecture.0.advance_until(has_leader).await;
+    }
 }

@@ -172,38 +172,6 @@ async fn check_routes(device: Device, states: &[Earlier]) {
 }
 
 #[wasm_bindgen_test]
-async fn every_route_leads_to_the_same_controls_on_a_phone() {
-    use Earlier::{EventsPanel, HalfChosenPartition, MoreMenu, SequenceView};
-    let states = [MoreMenu, EventsPanel, SequenceView, HalfChosenPartition];
-    check_routes(Device::PHONE, &states).await;
-}
-
-#[wasm_bindgen_test]
-async fn every_route_leads_to_the_same_controls_on_a_laptop() {
-    use Earlier::{EventsPanel, HalfChosenPartition, SelectedServer, SequenceView};
-    let states = [
-        EventsPanel,
-        SequenceView,
-        HalfChosenPartition,
-        SelectedServer,
-    ];
-    check_routes(Device::LAPTOP, &states).await;
-}
-
-#[wasm_bindgen_test]
-async fn every_challenge_in_a_phones_menu_opens_as_its_link_does() {
-    for file in scenarios::challenges::LIST {
-        let page = Page::open_on(Device::PHONE, &format!("#v=2&scenario={}", file.key)).await;
-        let expected = controls(&page).await;
-
-        page.navigate(OWN_RUN).await;
-        page.click("More controls").await;
-        page.click(file.title()).await;
-        assert_eq!(controls(&page).await, expected, "{}", file.key);
-    }
-}
-
-#[wasm_bindgen_test]
 async fn every_choice_closes_a_phones_menu() {
     let choices: [&[&str]; 7] = [
         &["All chapters and scenarios", "Lease reads"],
@@ -250,4 +218,43 @@ async fn editing_a_scenario_keeps_the_presentation() {
         "[data-part=diagram]",
     ];
     assert_eq!(kept.map(|selector| page.count(selector)), [1; 3]);
+}
+
+mod slow {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    async fn every_route_leads_to_the_same_controls_on_a_phone() {
+        use Earlier::{EventsPanel, HalfChosenPartition, MoreMenu, SequenceView};
+        let states = [MoreMenu, EventsPanel, SequenceView, HalfChosenPartition];
+        check_routes(Device::PHONE, &states).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    async fn every_route_leads_to_the_same_controls_on_a_laptop() {
+        use Earlier::{EventsPanel, HalfChosenPartition, SelectedServer, SequenceView};
+        let states = [
+            EventsPanel,
+            SequenceView,
+            HalfChosenPartition,
+            SelectedServer,
+        ];
+        check_routes(Device::LAPTOP, &states).await;
+    }
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    async fn every_challenge_in_a_phones_menu_opens_as_its_link_does() {
+        for file in scenarios::challenges::LIST {
+            let page = Page::open_on(Device::PHONE, &format!("#v=2&scenario={}", file.key)).await;
+            let expected = controls(&page).await;
+
+            page.navigate(OWN_RUN).await;
+            page.click("More controls").await;
+            page.click(file.title()).await;
+            assert_eq!(controls(&page).await, expected, "{}", file.key);
+        }
+    }
 }

@@ -297,26 +297,6 @@ async fn an_embed_that_plays_by_itself_is_silent() {
 }
 
 #[wasm_bindgen_test]
-async fn every_line_about_the_users_requests_is_spoken() {
-    let page = Page::open("#tab=explore").await;
-    let has_line = |text: &str| page.history().iter().any(|line| line.contains(text));
-
-    page.click("Read").await;
-    page.advance_until(|| has_line("returns")).await;
-    page.act("partition 1 2 | rest").await;
-    page.click_on("[data-client='0'] [data-command=write]")
-        .await;
-    page.advance_until(|| has_line("waits") && has_line("term 2"))
-        .await;
-    page.click_on("[data-command=heal]").await;
-    page.advance_until(|| has_line("is lost")).await;
-
-    let mut lines = page.history();
-    lines.retain(|line| line.starts_with("Your"));
-    assert_spoken(&page.listen().await, &lines);
-}
-
-#[wasm_bindgen_test]
 async fn the_same_result_is_spoken_again_and_also_when_stepping() {
     let page = Page::open("#tab=explore").await;
     page.api("pause()").await;
@@ -477,4 +457,29 @@ async fn messages_are_hidden_from_screen_readers_only_while_they_move() {
 
     page.click("Pause").await;
     assert_eq!(page.count(READABLE), page.count(".message[role=button]"));
+}
+
+mod slow {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    async fn every_line_about_the_users_requests_is_spoken() {
+        let page = Page::open("#tab=explore").await;
+        let has_line = |text: &str| page.history().iter().any(|line| line.contains(text));
+
+        page.click("Read").await;
+        page.advance_until(|| has_line("returns")).await;
+        page.act("partition 1 2 | rest").await;
+        page.click_on("[data-client='0'] [data-command=write]")
+            .await;
+        page.advance_until(|| has_line("waits") && has_line("term 2"))
+            .await;
+        page.click_on("[data-command=heal]").await;
+        page.advance_until(|| has_line("is lost")).await;
+
+        let mut lines = page.history();
+        lines.retain(|line| line.starts_with("Your"));
+        assert_spoken(&page.listen().await, &lines);
+    }
 }

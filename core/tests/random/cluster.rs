@@ -341,16 +341,37 @@ fn exchange(world: &mut CheckedCluster) -> Result<(), String> {
     Err("messages go round and round".into())
 }
 
-proptest! {
-    #![proptest_config(cases(1_024))]
+/// Figure 3: Election Safety, Log Matching, Leader Completeness, State
+/// Machine Safety; and progress once the faults end.
+fn check_safety_and_recovery(schedule: &Schedule) -> Result<(), TestCaseError> {
+    let (mut world, _) = schedule
+        .run()
+        .map_err(|(problem, _)| TestCaseError::fail(problem))?;
+    let committed = world.committed();
+    heal(&mut world).map_err(TestCaseError::fail)?;
+    prop_assert!(world.committed() > committed);
+    Ok(())
+}
 
-    /// Figure 3: Election Safety, Log Matching, Leader Completeness, State
-    /// Machine Safety; and progress once the faults end.
+proptest! {
+    #![proptest_config(cases(128))]
+
     #[test]
     fn cluster_stays_safe_and_recovers_after_healing(schedule in schedule()) {
-        let (mut world, _) = schedule.run().map_err(|(problem, _)| TestCaseError::fail(problem))?;
-        let committed = world.committed();
-        heal(&mut world).map_err(TestCaseError::fail)?;
-        prop_assert!(world.committed() > committed);
+        check_safety_and_recovery(&schedule)?;
+    }
+}
+
+mod slow {
+    use super::*;
+
+    proptest! {
+        #![proptest_config(cases(1_024))]
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn many_clusters_stay_safe_and_recover_after_healing(schedule in schedule()) {
+            check_safety_and_recovery(&schedule)?;
+        }
     }
 }

@@ -418,7 +418,7 @@ fn snapshot_waits_until_the_term_is_durable() {
 }
 
 proptest! {
-    #![proptest_config(cases(2_048))]
+    #![proptest_config(cases(256))]
 
     #[test]
     fn invariants_hold_for_arbitrary_input(
@@ -426,5 +426,22 @@ proptest! {
         steps in prop::collection::vec(step(), 1..120)
     ) {
         run(options, &steps).map_err(TestCaseError::fail)?;
+    }
+}
+
+mod slow {
+    use super::*;
+
+    proptest! {
+        #![proptest_config(cases(2_048))]
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn invariants_hold_for_many_inputs(
+            options in 0..32_u8,
+            steps in prop::collection::vec(step(), 1..120)
+        ) {
+            run(options, &steps).map_err(TestCaseError::fail)?;
+        }
     }
 }

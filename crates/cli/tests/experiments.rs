@@ -109,24 +109,6 @@ fn plan_timeouts_simulates_the_given_cluster() {
 }
 
 #[test]
-fn plan_timeouts_never_shortens_the_timeout_of_etcd() {
-    for (arguments, verb, timeout_ms) in [
-        ("--disk 50ms --election-timeout 1000", "Keep", 1000),
-        ("--disk 14ms --election-timeout 5000", "Keep", 5000),
-        ("--disk 2ms", "Recommended", 1000),
-    ] {
-        let command = format!(
-            "plan timeouts --servers 3 --round-trip 1ms --heartbeat-interval 100 {arguments}"
-        );
-        let text = stdout(&raftworks(&words(&command)));
-
-        let advice = format!("{verb}: --heartbeat-interval 100 --election-timeout {timeout_ms}\n");
-        assert!(text.contains(&advice), "{text}");
-        assert!(text.contains("Other implementations differ"), "{text}");
-    }
-}
-
-#[test]
 fn plan_timeouts_rejects_settings_that_are_impossible() {
     for (arguments, reason) in [
         ("--election-timeout 300ms..150ms", "a range of durations"),
@@ -264,5 +246,29 @@ fn a_per_server_rule_takes_precedence_only_over_the_same_rule() {
             warns,
             "{rule}"
         );
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn plan_timeouts_never_shortens_the_timeout_of_etcd() {
+        for (arguments, verb, timeout_ms) in [
+            ("--disk 50ms --election-timeout 1000", "Keep", 1000),
+            ("--disk 14ms --election-timeout 5000", "Keep", 5000),
+            ("--disk 2ms", "Recommended", 1000),
+        ] {
+            let command = format!(
+                "plan timeouts --servers 3 --round-trip 1ms --heartbeat-interval 100 {arguments}"
+            );
+            let text = stdout(&raftworks(&words(&command)));
+
+            let advice =
+                format!("{verb}: --heartbeat-interval 100 --election-timeout {timeout_ms}\n");
+            assert!(text.contains(&advice), "{text}");
+            assert!(text.contains("Other implementations differ"), "{text}");
+        }
     }
 }

@@ -16,14 +16,6 @@ fn results(command: &str, scenario: &str) -> Vec<Value> {
 }
 
 #[test]
-fn throughput_counts_every_request() {
-    let scenario = "servers 1; until 200s; client every 1ms outstanding 1000";
-    let result = &results("bench --metric throughput --seeds 0..1", scenario)[0];
-    let rate = result["mean"].as_f64().unwrap();
-    assert!((999.0..=1000.5).contains(&rate), "{result}");
-}
-
-#[test]
 fn an_outage_that_is_beyond_p99_is_named() {
     let report = |steps: &str| {
         let text = format!("servers 1\nuntil 20s\nclient pause 10ms timeout 200ms\n{steps}");
@@ -116,5 +108,14 @@ mod slow {
         let output = raftworks(&["bench", &file("long.raft", scenario), "--seeds=0..1"]);
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
         assert!(stderr(&output).contains("the limit of 10000000 events"));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn throughput_counts_every_request() {
+        let scenario = "servers 1; until 200s; client every 1ms outstanding 1000";
+        let result = &results("bench --metric throughput --seeds 0..1", scenario)[0];
+        let rate = result["mean"].as_f64().unwrap();
+        assert!((999.0..=1000.5).contains(&rate), "{result}");
     }
 }

@@ -303,19 +303,23 @@ mod python {
         Servers(command.map(str::to_owned).to_vec())
     }
 
-    #[test]
-    #[ignore = "needs Python"]
-    fn a_program_gets_no_pass_for_waived_liveness() {
-        let servers = program();
-        assert_run_names_the_waiver(&servers, NO_QUORUM);
-        assert_waivers_decide_only_a_search_for_recovery(&servers);
-    }
+    mod slow {
+        use super::*;
 
-    #[test]
-    #[ignore = "needs Python"]
-    fn a_program_gets_no_pass_for_skipped_faults() {
-        let servers = program();
-        assert_run_counts_skipped_faults(&servers);
-        assert_each_fault_must_take_effect(&servers);
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_program_gets_no_pass_for_skipped_faults() {
+            let servers = program();
+            assert_run_counts_skipped_faults(&servers);
+            assert_each_fault_must_take_effect(&servers);
+        }
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_program_gets_no_pass_for_waived_liveness() {
+            let servers = program();
+            assert_run_names_the_waiver(&servers, NO_QUORUM);
+            assert_waivers_decide_only_a_search_for_recovery(&servers);
+        }
     }
 }

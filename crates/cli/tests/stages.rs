@@ -656,46 +656,6 @@ mod python {
         assert_contains(&report["details"].to_string(), &["share", "hash map"]);
     }
 
-    #[test]
-    #[ignore = "needs Python; run by `cargo xtask test`"]
-    fn a_program_that_stops_working_fails_with_its_standard_error() {
-        new_project("python");
-        for (statement, message, has_run) in [
-            ("(", "SyntaxError", false),
-            (
-                "raise SystemExit('giving up' + 99 * '\\n.')",
-                "giving up",
-                true,
-            ),
-            (
-                "__import__('time').sleep(60)",
-                "in on_election_timeout",
-                true,
-            ),
-        ] {
-            let new = format!("\n        {statement}");
-            insert(
-                "raft.py",
-                PYTHON_SOLUTION,
-                "def on_election_timeout(self):",
-                &new,
-            );
-
-            let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
-            assert_eq!(report["status"], "aborted");
-            assert_contains(&report["message"].to_string(), &[message]);
-            assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
-
-            if has_run {
-                assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
-                let json = read(report["failure"]["recording"].as_str().unwrap());
-                let recorded = RecordedRun::play(&Recording::parse(&json).unwrap()).unwrap();
-                assert_eq!(report["headline"], recorded.reported.unwrap().headline());
-                assert!(!json.contains(message));
-            }
-        }
-    }
-
     mod slow {
         use super::*;
 
@@ -721,6 +681,46 @@ mod python {
 
             let report = report(&format!("7 --seeds 0..0 {PYTHON}"));
             assert_eq!(report["status"], "passed", "{report:#}");
+        }
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_program_that_stops_working_fails_with_its_standard_error() {
+            new_project("python");
+            for (statement, message, has_run) in [
+                ("(", "SyntaxError", false),
+                (
+                    "raise SystemExit('giving up' + 99 * '\\n.')",
+                    "giving up",
+                    true,
+                ),
+                (
+                    "__import__('time').sleep(60)",
+                    "in on_election_timeout",
+                    true,
+                ),
+            ] {
+                let new = format!("\n        {statement}");
+                insert(
+                    "raft.py",
+                    PYTHON_SOLUTION,
+                    "def on_election_timeout(self):",
+                    &new,
+                );
+
+                let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
+                assert_eq!(report["status"], "aborted");
+                assert_contains(&report["message"].to_string(), &[message]);
+                assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
+
+                if has_run {
+                    assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
+                    let json = read(report["failure"]["recording"].as_str().unwrap());
+                    let recorded = RecordedRun::play(&Recording::parse(&json).unwrap()).unwrap();
+                    assert_eq!(report["headline"], recorded.reported.unwrap().headline());
+                    assert!(!json.contains(message));
+                }
+            }
         }
     }
 }

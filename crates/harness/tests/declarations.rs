@@ -77,18 +77,6 @@ fn latency_reorders_messages_whatever_the_scenario_says() {
 }
 
 #[test]
-fn no_fault_duplicates_or_reorders_messages_on_an_ordered_connection() {
-    // The counter is no Raft, so only its own assertions can fail.
-    harness_for::<Counter<true>>()
-        .ignore("liveness")
-        .ignore("linearizability")
-        .ignore("state-machine-safety")
-        .seeds(0..300)
-        .fuzz()
-        .assert_passed();
-}
-
-#[test]
 fn an_ordered_connection_loses_messages_only_while_it_is_broken() {
     let ordered = Tampered {
         capabilities: Capabilities {
@@ -203,4 +191,21 @@ fn stalls_end_before_liveness_is_checked() {
 
     let stalls = STALLS.lock().expect("no panic");
     assert_eq!(stalls[..2], [(2, 20_000), (2, 0)]);
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_fault_duplicates_or_reorders_messages_on_an_ordered_connection() {
+        // The counter is no Raft, so only its own assertions can fail.
+        harness_for::<Counter<true>>()
+            .ignore("liveness")
+            .ignore("linearizability")
+            .ignore("state-machine-safety")
+            .seeds(0..300)
+            .fuzz()
+            .assert_passed();
+    }
 }

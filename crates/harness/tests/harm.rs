@@ -51,24 +51,6 @@ fn harm_leads_the_report_and_survives_shrinking_and_replay() {
 }
 
 #[test]
-fn bugs_that_break_a_rule_first_go_on_to_do_harm() {
-    for rule in [
-        "match-previous",
-        "commit-majority",
-        "apply-committed",
-        "leader-appends",
-    ] {
-        let harness = core_without(rule).fail_fast(false);
-        let report = harness.seeds(0..100).count_failures();
-        let counts = report.failure_counts();
-        assert!(
-            counts.iter().any(|count| count.kind.is_harm()),
-            "{rule}: {report}"
-        );
-    }
-}
-
-#[test]
 fn a_harmless_departure_fails_after_the_whole_search() {
     let report = optimist().seeds(0..100).shrink_runs(50).fuzz();
     assert_eq!(report.verdict(), Verdict::Failed);
@@ -162,5 +144,28 @@ fn a_wrong_description_violates_no_guarantee() {
         };
         let harness = harness(library).fail_fast(false).seeds(0..30);
         assert_contains(&harness.count_failures(), NO_HARM);
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn bugs_that_break_a_rule_first_go_on_to_do_harm() {
+        for rule in [
+            "match-previous",
+            "commit-majority",
+            "apply-committed",
+            "leader-appends",
+        ] {
+            let harness = core_without(rule).fail_fast(false);
+            let report = harness.seeds(0..100).count_failures();
+            let counts = report.failure_counts();
+            assert!(
+                counts.iter().any(|count| count.kind.is_harm()),
+                "{rule}: {report}"
+            );
+        }
     }
 }

@@ -259,56 +259,6 @@ fn narrow_timeouts_excuse_only_a_slow_election() {
 }
 
 #[test]
-fn a_correct_library_never_fails_however_narrow_its_timeouts_are() {
-    for election_max_us in [150_000, 152_000, 157_500, 165_000, 180_000, 200_000] {
-        let mut library = Tampered::new::<Textbook<false>>();
-        library.capabilities.timeouts = Some(Timeouts {
-            election_min_us: 150_000,
-            election_max_us,
-            heartbeat_us: 50_000,
-        });
-
-        for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
-            library.capabilities.cluster_sizes = sizes;
-            let report = harness(library.clone()).seeds(0..seeds).fuzz();
-            assert_eq!(report.verdict_counts().failed, 0, "{report}");
-
-            if election_max_us >= 157_500 {
-                report.assert_passed();
-            }
-            if election_max_us == 150_000 && sizes.is_none() {
-                assert_contains(&report, "did not recover, which almost fixed timeouts");
-            }
-        }
-    }
-}
-
-#[test]
-fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_succeeds() {
-    let loses_some_writes = Tampered {
-        drops: |_, input| matches!(input, Input::Propose(number) if number % 3 == 0),
-        ..Tampered::new::<Textbook<false>>()
-    };
-    let report = harness(loses_some_writes)
-        .shrink_runs(0)
-        .seeds(0..200)
-        .fuzz();
-    assert_contains(&report, "; a write on S");
-    assert_contains(&report, r#"("liveness/write")"#);
-
-    let loses_some_reads = Tampered {
-        drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
-        ..Tampered::new::<CoreNode>()
-    };
-    let report = harness(loses_some_reads)
-        .shrink_runs(0)
-        .seeds(0..200)
-        .fuzz();
-    assert_contains(&report, "; a read on S");
-    assert_contains(&report, r#"("liveness/read")"#);
-}
-
-#[test]
 fn a_server_that_the_scenario_has_stopped_is_no_suspect() {
     let mut library = loses_writes();
     library.capabilities.stalls = true;
@@ -319,5 +269,61 @@ fn a_server_that_the_scenario_has_stopped_is_no_suspect() {
         let report = run(&harness(library.clone()), &text);
         assert_contains(&report, "FAILED: Liveness");
         assert!(!report.to_string().contains("S2 has sent"), "{report}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_correct_library_never_fails_however_narrow_its_timeouts_are() {
+        for election_max_us in [150_000, 152_000, 157_500, 165_000, 180_000, 200_000] {
+            let mut library = Tampered::new::<Textbook<false>>();
+            library.capabilities.timeouts = Some(Timeouts {
+                election_min_us: 150_000,
+                election_max_us,
+                heartbeat_us: 50_000,
+            });
+
+            for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
+                library.capabilities.cluster_sizes = sizes;
+                let report = harness(library.clone()).seeds(0..seeds).fuzz();
+                assert_eq!(report.verdict_counts().failed, 0, "{report}");
+
+                if election_max_us >= 157_500 {
+                    report.assert_passed();
+                }
+                if election_max_us == 150_000 && sizes.is_none() {
+                    assert_contains(&report, "did not recover, which almost fixed timeouts");
+                }
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_succeeds() {
+        let loses_some_writes = Tampered {
+            drops: |_, input| matches!(input, Input::Propose(number) if number % 3 == 0),
+            ..Tampered::new::<Textbook<false>>()
+        };
+        let report = harness(loses_some_writes)
+            .shrink_runs(0)
+            .seeds(0..200)
+            .fuzz();
+        assert_contains(&report, "; a write on S");
+        assert_contains(&report, r#"("liveness/write")"#);
+
+        let loses_some_reads = Tampered {
+            drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
+            ..Tampered::new::<CoreNode>()
+        };
+        let report = harness(loses_some_reads)
+            .shrink_runs(0)
+            .seeds(0..200)
+            .fuzz();
+        assert_contains(&report, "; a read on S");
+        assert_contains(&report, r#"("liveness/read")"#);
     }
 }

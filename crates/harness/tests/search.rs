@@ -167,26 +167,6 @@ fn a_bug_is_found_shrunk_saved_and_recorded() {
 }
 
 #[test]
-fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
-    for rule in [
-        "save-term",
-        "match-previous",
-        "read-own-term",
-        "newer-snapshots",
-        "one-change",
-        "next-moves-back",
-    ] {
-        let report = core_without(rule).seeds(0..500).fuzz();
-        assert!(
-            report
-                .failure()
-                .is_some_and(|failure| failure.steps() <= 10),
-            "{rule}: {report}"
-        );
-    }
-}
-
-#[test]
 fn the_lowest_failing_seed_is_reported_with_any_number_of_threads() {
     let harness = harness_for::<Textbook<true>>().seeds(0..200).shrink_runs(0);
     let counted = harness.count_failures();
@@ -706,5 +686,26 @@ mod slow {
             replay.failure().unwrap().scenario_path,
             failure.scenario_path
         );
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
+        for rule in [
+            "save-term",
+            "match-previous",
+            "read-own-term",
+            "newer-snapshots",
+            "one-change",
+            "next-moves-back",
+        ] {
+            let report = core_without(rule).seeds(0..500).fuzz();
+            assert!(
+                report
+                    .failure()
+                    .is_some_and(|failure| failure.steps() <= 10),
+                "{rule}: {report}"
+            );
+        }
     }
 }

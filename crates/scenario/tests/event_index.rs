@@ -16,54 +16,6 @@ fn run() -> Run {
 }
 
 #[test]
-fn summaries_match_the_full_events() {
-    let run = run();
-    let summaries = run.event_index().expect("it was asked for").summaries();
-    assert_eq!(size_of_val(summaries.get(0).unwrap()), 24);
-    assert_eq!(summaries.len() as u64, run.frontier());
-
-    let mut again = Run::new(Arc::clone(run.scenario()), 3);
-    let mut seen = EventFlags::default();
-    for summary in summaries.iter() {
-        let event = again.step_forward().expect("the same run").clone();
-        assert_eq!((summary.time, summary.cause()), (event.time, event.cause));
-        match &event.kind {
-            EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } => {
-                assert_eq!(summary.message(), Some(message.kind));
-                assert!(summary.sender_lane().is_some() && summary.sender_lane() != summary.lane());
-                let left = again.event_at(event.cause.expect("it left")).unwrap();
-                assert!(left.sent.contains(message), "{message} left in its cause");
-            }
-            EventKind::Written { .. } => assert!(summary.cause() < Some(event.number)),
-            _ => assert_eq!(summary.message(), None),
-        }
-        seen |= summary.flags;
-    }
-
-    let all = EventFlags::ELECTION
-        | EventFlags::LEADER
-        | EventFlags::COMMIT
-        | EventFlags::REPLY
-        | EventFlags::VOTE;
-    assert!(
-        seen.contains(all)
-            && seen.intersects(EventFlags::STEP_DOWN)
-            && !seen.intersects(EventFlags::VIOLATION)
-    );
-
-    let tags: Vec<EventTag> = summaries.iter().map(|summary| summary.tag).collect();
-    for tag in [
-        EventTag::Crash,
-        EventTag::Restart,
-        EventTag::Cut,
-        EventTag::Heal,
-        EventTag::Lost,
-    ] {
-        assert!(tags.contains(&tag), "{tag:?}");
-    }
-}
-
-#[test]
 fn role_changes_match_the_server_states() {
     let mut run = run();
     for moment in [0, 1, 100, 777, run.frontier()] {
@@ -128,4 +80,59 @@ fn acting_in_the_past_does_not_affect_the_index_of_a_clone() {
     assert_eq!(new.moment_at(Time(700_000)), moment + 1);
     let from = new.summaries().iter_from(130).next();
     assert_eq!(from, new.summaries().get(130));
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn summaries_match_the_full_events() {
+        let run = run();
+        let summaries = run.event_index().expect("it was asked for").summaries();
+        assert_eq!(size_of_val(summaries.get(0).unwrap()), 24);
+        assert_eq!(summaries.len() as u64, run.frontier());
+
+        let mut again = Run::new(Arc::clone(run.scenario()), 3);
+        let mut seen = EventFlags::default();
+        for summary in summaries.iter() {
+            let event = again.step_forward().expect("the same run").clone();
+            assert_eq!((summary.time, summary.cause()), (event.time, event.cause));
+            match &event.kind {
+                EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } => {
+                    assert_eq!(summary.message(), Some(message.kind));
+                    assert!(
+                        summary.sender_lane().is_some() && summary.sender_lane() != summary.lane()
+                    );
+                    let left = again.event_at(event.cause.expect("it left")).unwrap();
+                    assert!(left.sent.contains(message), "{message} left in its cause");
+                }
+                EventKind::Written { .. } => assert!(summary.cause() < Some(event.number)),
+                _ => assert_eq!(summary.message(), None),
+            }
+            seen |= summary.flags;
+        }
+
+        let all = EventFlags::ELECTION
+            | EventFlags::LEADER
+            | EventFlags::COMMIT
+            | EventFlags::REPLY
+            | EventFlags::VOTE;
+        assert!(
+            seen.contains(all)
+                && seen.intersects(EventFlags::STEP_DOWN)
+                && !seen.intersects(EventFlags::VIOLATION)
+        );
+
+        let tags: Vec<EventTag> = summaries.iter().map(|summary| summary.tag).collect();
+        for tag in [
+            EventTag::Crash,
+            EventTag::Restart,
+            EventTag::Cut,
+            EventTag::Heal,
+            EventTag::Lost,
+        ] {
+            assert!(tags.contains(&tag), "{tag:?}");
+        }
+    }
 }

@@ -293,71 +293,105 @@ fn can_make_progress(cluster: &ClusterSettings) -> bool {
     cluster.disk.max_us <= 20_000
 }
 
-/// Returns a proptest configuration that runs 1,000 cases, unless `PROPTEST_CASES` overrides it.
-fn cases() -> ProptestConfig {
+/// Returns a proptest configuration that runs `count` cases, unless `PROPTEST_CASES` overrides it.
+fn cases(count: u32) -> ProptestConfig {
     let overridden = std::env::var_os("PROPTEST_CASES").is_some();
     let defaults = ProptestConfig::default();
     ProptestConfig {
-        cases: if overridden { defaults.cases } else { 1_000 },
+        cases: if overridden { defaults.cases } else { count },
         max_shrink_iters: 4_000,
         ..defaults
     }
 }
 
-proptest! {
-    #![proptest_config(cases())]
-
-    #[test]
-    fn no_property_fails_and_the_cluster_recovers(scenario in chaos()) {
-        let scenario = Arc::new(scenario);
-        let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-        while run.next_time().is_some_and(|time| time <= scenario.until) {
-            prop_assert!(run.step_forward().is_some());
-            let world = run.world();
-            prop_assert!(
-                world.violations().is_empty() && world.abort_reason().is_none(),
-                "{:?} {:?} in\n{scenario}", world.violations(), world.abort_reason()
-            );
-        }
-
+fn check_safety_and_recovery(scenario: Scenario) -> Result<(), TestCaseError> {
+    let scenario = Arc::new(scenario);
+    let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
+    while run.next_time().is_some_and(|time| time <= scenario.until) {
+        prop_assert!(run.step_forward().is_some());
         let world = run.world();
-        if can_make_progress(&scenario.cluster) {
-            prop_assert!(world.leader().is_some(), "no leader at the end of\n{scenario}");
-            let done: u64 = world.clients().iter().map(raftworks_sim::Client::completed).sum();
-            prop_assert!(done > 0, "no client was ever answered in\n{scenario}");
-        }
+        prop_assert!(
+            world.violations().is_empty() && world.abort_reason().is_none(),
+            "{:?} {:?} in\n{scenario}",
+            world.violations(),
+            world.abort_reason()
+        );
     }
+
+    let world = run.world();
+    if can_make_progress(&scenario.cluster) {
+        prop_assert!(
+            world.leader().is_some(),
+            "no leader at the end of\n{scenario}"
+        );
+        let done: u64 = world
+            .clients()
+            .iter()
+            .map(raftworks_sim::Client::completed)
+            .sum();
+        prop_assert!(done > 0, "no client was ever answered in\n{scenario}");
+    }
+    Ok(())
+}
+
+/// Seeking by event index or by time must reach the same state as running straight through.
+fn check_seeking(scenario: Scenario, moments: Vec<u64>) -> Result<(), TestCaseError> {
+    let scenario = Arc::new(scenario);
+    let mut straight = Run::new(Arc::clone(&scenario), scenario.seed);
+    let mut digests = vec![straight.world().digest()];
+    let mut digest_at = |moment: u64| {
+        while straight.moment() < moment && straight.step_forward().is_some() {
+            digests.push(straight.world().digest());
+        }
+        digests[moment as usize]
+    };
+
+    let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
+    for moment in moments {
+        run.seek(moment);
+        let at = run.moment();
+        prop_assert_eq!(run.world().digest(), digest_at(at));
+
+        let time = run.world().now();
+        run.seek_time(time);
+        prop_assert!(run.moment() >= at && run.world().now() == time);
+        prop_assert_eq!(run.world().digest(), digest_at(run.moment()));
+    }
+    Ok(())
+}
+
+fn moments() -> impl Strategy<Value = Vec<u64>> {
+    prop::collection::vec(0_u64..9_000, 1..12)
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { max_shrink_iters: 4_000, ..ProptestConfig::default() })]
+    #![proptest_config(cases(50))]
 
-    /// Seeking by event index or by time must reach the same state as running straight through.
     #[test]
-    fn seeking_reaches_the_same_digest_as_running(
-        scenario in chaos(),
-        moments in prop::collection::vec(0_u64..9_000, 1..12),
-    ) {
-        let scenario = Arc::new(scenario);
-        let mut straight = Run::new(Arc::clone(&scenario), scenario.seed);
-        let mut digests = vec![straight.world().digest()];
-        let mut digest_at = |moment: u64| {
-            while straight.moment() < moment && straight.step_forward().is_some() {
-                digests.push(straight.world().digest());
-            }
-            digests[moment as usize]
-        };
+    fn no_property_fails_and_the_cluster_recovers(scenario in chaos()) {
+        check_safety_and_recovery(scenario)?;
+    }
 
-        let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-        for moment in moments {
-            run.seek(moment);
-            let at = run.moment();
-            prop_assert_eq!(run.world().digest(), digest_at(at));
+    #[test]
+    fn seeking_reaches_the_same_digest_as_running(scenario in chaos(), moments in moments()) {
+        check_seeking(scenario, moments)?;
+    }
+}
 
-            let time = run.world().now();
-            run.seek_time(time);
-            prop_assert!(run.moment() >= at && run.world().now() == time);
-            prop_assert_eq!(run.world().digest(), digest_at(run.moment()));
-        }
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_property_fails_in_many_clusters() {
+        proptest!(cases(1_000), |(scenario in chaos())| check_safety_and_recovery(scenario)?);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn seeking_reaches_the_same_digest_in_many_clusters() {
+        proptest!(cases(256), |(scenario in chaos(), moments in moments())| {
+            check_seeking(scenario, moments)?;
+        });
     }
 }

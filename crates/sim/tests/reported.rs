@@ -288,21 +288,26 @@ fn recovery_allows_time_to_load_several_snapshots() {
     )));
 }
 
-/// A power cut erases votes that were already sent, so two leaders are elected in one term.
-#[test]
-fn fuzzer_finds_the_power_cut_that_erases_votes() {
-    let rule = raftworks_sim::Rule::find("vote-after-write").expect("a rule");
-    let settings = [raftworks_sim::Setting::Rule(rule, false)];
-    let profile = swarm::SwarmProfile::default();
-    let wanted = Property::ElectionSafety;
-    let violates_election_safety = |seed: u64| {
-        let (_, result) = swarm::generate(seed, &profile, &settings, Some(wanted));
-        result
-            .violations
-            .iter()
-            .any(|violation| violation.property == wanted)
-    };
+mod slow {
+    use super::*;
 
-    // Vote Durable fails at once, but only about one seed in 400 goes on to elect two leaders.
-    assert!((0..2_500).any(violates_election_safety));
+    /// A power cut erases votes that were already sent, so two leaders are elected in one term.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn fuzzer_finds_the_power_cut_that_erases_votes() {
+        let rule = raftworks_sim::Rule::find("vote-after-write").expect("a rule");
+        let settings = [raftworks_sim::Setting::Rule(rule, false)];
+        let profile = swarm::SwarmProfile::default();
+        let wanted = Property::ElectionSafety;
+        let violates_election_safety = |seed: u64| {
+            let (_, result) = swarm::generate(seed, &profile, &settings, Some(wanted));
+            result
+                .violations
+                .iter()
+                .any(|violation| violation.property == wanted)
+        };
+
+        // Vote Durable fails at once, but only about one seed in 400 goes on to elect two leaders.
+        assert!((0..2_500).any(violates_election_safety));
+    }
 }

@@ -358,16 +358,6 @@ fn a_run_ends_at_its_limit() {
 }
 
 #[test]
-fn large_replies_end_the_stream() {
-    let padding = r#"const pad = "x".repeat(50000); const realSend = globalThis.send;
-        function send(peer, name, request) { realSend(peer, name, { ...request, pad }); }"#;
-    let source = Stage::Heartbeats.solution().to_owned() + padding;
-    let mut page = Page::open(Stage::Heartbeats, &source);
-    page.play(MAX_EVENTS);
-    assert_eq!(page.ending(), Some(Ending::Error(StreamError::Full)));
-}
-
-#[test]
 fn a_violation_mentions_the_later_stages_only_if_they_could_explain_it() {
     let stage = Stage::Commit;
     let mut page = Page::open(stage, stage.solution());
@@ -535,5 +525,16 @@ mod slow {
                 }
             }
         }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn large_replies_end_the_stream() {
+        let padding = r#"const pad = "x".repeat(50000); const realSend = globalThis.send;
+            function send(peer, name, request) { realSend(peer, name, { ...request, pad }); }"#;
+        let source = Stage::Heartbeats.solution().to_owned() + padding;
+        let mut page = Page::open(Stage::Heartbeats, &source);
+        page.play(MAX_EVENTS);
+        assert_eq!(page.ending(), Some(Ending::Error(StreamError::Full)));
     }
 }

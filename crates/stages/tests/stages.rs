@@ -15,16 +15,6 @@ fn every_starting_file_fails_its_stage() {
 }
 
 #[test]
-fn every_solution_passes_the_earlier_stages() {
-    for solved in Stage::ALL {
-        for stage in Stage::ALL.into_iter().filter(|&stage| stage < solved) {
-            let report = test(stage, 1, solved.solution());
-            assert!(matches!(report, Report::Passed(_)), "{solved} in {stage}");
-        }
-    }
-}
-
-#[test]
 fn every_starting_file_is_the_previous_solution_with_todos() {
     for previous in Stage::ALL {
         let Some(stage) = previous.next() else { break };
@@ -67,6 +57,17 @@ mod slow {
                 panic!("the solution of stage {stage} fails");
             };
             assert!(pass.notes.is_empty(), "stage {stage}: {:?}", pass.notes);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_solution_passes_the_earlier_stages() {
+        for solved in Stage::ALL {
+            for stage in Stage::ALL.into_iter().filter(|&stage| stage < solved) {
+                let report = test(stage, 1, solved.solution());
+                assert!(matches!(report, Report::Passed(_)), "{solved} in {stage}");
+            }
         }
     }
 }

@@ -211,39 +211,44 @@ fn failed_attempts_are_explained() {
     expect_test::expect_file!["challenge_attempts.txt"].assert_eq(&report);
 }
 
-/// Plays a part of the chapter's method, which leads to the close positions, and then at random.
-#[test]
-fn no_lost_game_is_won() {
-    let mut losses = BTreeSet::new();
-    let mut wins = 0;
-    for seed in 0..1_000 {
-        let mut rng = Rng::new(seed);
-        let mut attempt = Attempt::new(FIGURE_8, 1);
-        for step in method(FIGURE_8).take(rng.between(0, 11) as usize) {
-            attempt.perform(step);
-        }
+mod slow {
+    use super::*;
 
-        for _ in 0..60 {
-            let (a, b) = (rng.between(1, 5), rng.between(1, 5));
-            match rng.between(0, 11) {
-                0 | 1 => attempt.perform(&format!("campaign {a}")),
-                2 => attempt.perform(&format!("crash {a}")),
-                3 | 4 => attempt.perform(&format!("restart {a}")),
-                5 => attempt.perform(&format!("partition {a} {b} | rest")),
-                6 => attempt.perform("heal"),
-                // The user can also act in the middle of an animation.
-                _ => {
-                    attempt.run.seek(attempt.run.moment() + a * b);
-                    attempt.now = attempt.run.world().now();
-                }
+    /// Plays a part of the chapter's method, which leads to the close positions, and then at random.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_lost_game_is_won() {
+        let mut losses = BTreeSet::new();
+        let mut wins = 0;
+        for seed in 0..1_000 {
+            let mut rng = Rng::new(seed);
+            let mut attempt = Attempt::new(FIGURE_8, 1);
+            for step in method(FIGURE_8).take(rng.between(0, 11) as usize) {
+                attempt.perform(step);
             }
 
-            let loss = attempt.run.world().challenge_progress().unwrap().loss;
-            losses.extend(loss.map(|loss| loss.position));
-            assert!(loss.is_none() || !attempt.is_solved(), "seed {seed}");
-        }
-        wins += usize::from(attempt.is_solved());
-    }
+            for _ in 0..60 {
+                let (a, b) = (rng.between(1, 5), rng.between(1, 5));
+                match rng.between(0, 11) {
+                    0 | 1 => attempt.perform(&format!("campaign {a}")),
+                    2 => attempt.perform(&format!("crash {a}")),
+                    3 | 4 => attempt.perform(&format!("restart {a}")),
+                    5 => attempt.perform(&format!("partition {a} {b} | rest")),
+                    6 => attempt.perform("heal"),
+                    // The user can also act in the middle of an animation.
+                    _ => {
+                        attempt.run.seek(attempt.run.moment() + a * b);
+                        attempt.now = attempt.run.world().now();
+                    }
+                }
 
-    assert!(losses.len() == 6 && wins > 20, "{losses:?}, {wins} wins");
+                let loss = attempt.run.world().challenge_progress().unwrap().loss;
+                losses.extend(loss.map(|loss| loss.position));
+                assert!(loss.is_none() || !attempt.is_solved(), "seed {seed}");
+            }
+            wins += usize::from(attempt.is_solved());
+        }
+
+        assert!(losses.len() == 6 && wins > 20, "{losses:?}, {wins} wins");
+    }
 }

@@ -154,28 +154,6 @@ fn a_correct_program_passes() {
 
 #[test]
 #[ignore = "needs Python"]
-fn dead_clusters_that_are_set_aside_are_inconclusive() {
-    install_variant(STOPS_SERVING);
-    assert_eq!(
-        agreed_last_line(2, "liveness"),
-        "INCONCLUSIVE: 2 seeds, only known failures; 2 ended at a known failure (more than half)"
-    );
-}
-
-#[test]
-#[ignore = "needs Python"]
-fn surviving_single_servers_do_not_make_a_pass() {
-    install_variant(PANICS_AT_VOTE);
-    let line =
-        "INCONCLUSIVE: 19 seeds, only known failures; 17 ended at a known failure (more than half)";
-    assert_eq!(agreed_last_line(19, "NotImplementedError"), line);
-
-    let ignoring = with_python("fuzz --seeds 0..19 --ignore NotImplementedError");
-    assert_contains(&exits_with(1, &ignoring), &[line]);
-}
-
-#[test]
-#[ignore = "needs Python"]
 fn excused_elections_are_inconclusive() {
     install_variant(&[NARROW_TIMEOUTS, NO_VOTES].concat());
     assert_contains(
@@ -220,82 +198,6 @@ fn one_bug_has_one_key_however_its_failures_are_worded() {
 
 #[test]
 #[ignore = "needs Python"]
-fn harm_fails_and_is_named() {
-    install_variant(STOPS_SERVING);
-    assert_eq!(
-        agreed_last_line(2, "ValueError"),
-        "FAILED: Liveness in 2 of 2 seeds"
-    );
-}
-
-#[test]
-#[ignore = "needs Python"]
-fn a_broken_rule_fails_with_its_caveat() {
-    install_variant(HIDES_VOTE);
-    assert_eq!(
-        agreed_last_line(2, "ValueError"),
-        "FAILED: Vote Durable in 2 of 2 seeds; a rule was broken, but no harm was shown"
-    );
-}
-
-#[test]
-#[ignore = "needs Python"]
-fn resumed_failures_with_one_name_are_told_apart_by_their_keys() {
-    install_variant(TWO_PANICS);
-    assert_contains(
-        &agreed_last_line(8, "ValueError"),
-        &["FAILED: Panic in ", "; other failures in "],
-    );
-
-    let resumed = with_python(
-        "fuzz --set-aside ValueError --seeds 0..8 --json-lines a.jsonl --resume --shrink all \
-         --shrink-time-limit 1ms",
-    );
-    let report = exits_with(1, &resumed);
-    assert_eq!(report.matches("Reproduce:").count(), 2, "{report}");
-    assert_contains(&report, &["KeyError: 'odd", "KeyError: 'even"]);
-}
-
-#[test]
-#[ignore = "needs Python"]
-fn narrow_timeouts_pass_only_if_restarted_servers_vote() {
-    install_variant(NARROW_TIMEOUTS);
-    exits_with(0, &with_python("fuzz --seeds 0..10"));
-
-    install_variant(&[NARROW_TIMEOUTS, NO_VOTES_AFTER_RESTART].concat());
-    assert_contains(
-        &agreed_last_line(10, "ValueError"),
-        &["INCONCLUSIVE: 10 seeds"],
-    );
-}
-
-#[test]
-#[ignore = "needs Python"]
-fn a_failure_looks_the_same_in_the_library_the_search_and_its_reproduction() {
-    for (variant, name) in [
-        (HIDES_VOTE, "Vote Durable"),
-        (NO_VOTES, "Liveness"),
-        (TWO_PANICS, "Panic"),
-    ] {
-        install_variant(variant);
-        let library = library()
-            .seeds(0..1)
-            .shrink_time_limit(Duration::ZERO)
-            .fuzz()
-            .to_string();
-        let search = stdout(&with_python("fuzz --seeds 0..1 --shrink-time-limit 1us"));
-        assert_eq!(failure_lines(&search, name), failure_lines(&library, name));
-        assert_eq!(search.lines().last(), library.lines().last());
-
-        let (_, reproduce) = search.split_once("Reproduce: raftworks ").expect(&search);
-        let (arguments, _) = reproduce.split_once(" -- ").expect(&search);
-        let run = stdout(&with_python(arguments));
-        assert_eq!(failure_lines(&run, name), failure_lines(&search, name));
-    }
-}
-
-#[test]
-#[ignore = "needs Python"]
 fn an_interrupted_second_run_is_no_evidence_of_nondeterminism() {
     for is_interrupted in [false, true] {
         install_variant(STARTS_ONCE);
@@ -329,24 +231,125 @@ fn a_saved_scenario_has_the_command_that_reproduces_it() {
     assert_contains(&saved, &[&format!("\n# {reproduce}\n")]);
 }
 
-#[test]
-#[ignore = "needs Python"]
-fn a_broken_rule_and_a_later_error_do_not_hide_each_other() {
-    for (flaw, error) in [
-        (INVALID_FIELD, "soon"),
-        (EXITS_AT_WRITE, "the program exited"),
-    ] {
-        install_variant(&[HIDES_VOTE, flaw].concat());
-        file(
-            "a.raft",
-            b"servers 3\nuntil 1s\nat 800ms write x=1 to leader",
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn harm_fails_and_is_named() {
+        install_variant(STOPS_SERVING);
+        assert_eq!(
+            agreed_last_line(2, "ValueError"),
+            "FAILED: Liveness in 2 of 2 seeds"
+        );
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_failure_looks_the_same_in_the_library_the_search_and_its_reproduction() {
+        for (variant, name) in [
+            (HIDES_VOTE, "Vote Durable"),
+            (NO_VOTES, "Liveness"),
+            (TWO_PANICS, "Panic"),
+        ] {
+            install_variant(variant);
+            let library = library()
+                .seeds(0..1)
+                .shrink_time_limit(Duration::ZERO)
+                .fuzz()
+                .to_string();
+            let search = stdout(&with_python("fuzz --seeds 0..1 --shrink-time-limit 1us"));
+            assert_eq!(failure_lines(&search, name), failure_lines(&library, name));
+            assert_eq!(search.lines().last(), library.lines().last());
+
+            let (_, reproduce) = search.split_once("Reproduce: raftworks ").expect(&search);
+            let (arguments, _) = reproduce.split_once(" -- ").expect(&search);
+            let run = stdout(&with_python(arguments));
+            assert_eq!(failure_lines(&run, name), failure_lines(&search, name));
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn narrow_timeouts_pass_only_if_restarted_servers_vote() {
+        install_variant(NARROW_TIMEOUTS);
+        exits_with(0, &with_python("fuzz --seeds 0..10"));
+
+        install_variant(&[NARROW_TIMEOUTS, NO_VOTES_AFTER_RESTART].concat());
+        assert_contains(
+            &agreed_last_line(10, "ValueError"),
+            &["INCONCLUSIVE: 10 seeds"],
+        );
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_broken_rule_and_a_later_error_do_not_hide_each_other() {
+        for (flaw, error) in [
+            (INVALID_FIELD, "soon"),
+            (EXITS_AT_WRITE, "the program exited"),
+        ] {
+            install_variant(&[HIDES_VOTE, flaw].concat());
+            file(
+                "a.raft",
+                b"servers 3\nuntil 1s\nat 800ms write x=1 to leader",
+            );
+
+            let search = with_python("fuzz a.raft --seeds 0..2 --shrink-time-limit 1ms");
+            assert_contains(&exits_with(1, &search), &["FAILED: Vote Durable"]);
+            assert_contains(
+                &exits_with(1, &with_python("run a.raft")),
+                &["FAILED: Vote Durable", "The run ended with an error", error],
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_broken_rule_fails_with_its_caveat() {
+        install_variant(HIDES_VOTE);
+        assert_eq!(
+            agreed_last_line(2, "ValueError"),
+            "FAILED: Vote Durable in 2 of 2 seeds; a rule was broken, but no harm was shown"
+        );
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn resumed_failures_with_one_name_are_told_apart_by_their_keys() {
+        install_variant(TWO_PANICS);
+        assert_contains(
+            &agreed_last_line(8, "ValueError"),
+            &["FAILED: Panic in ", "; other failures in "],
         );
 
-        let search = with_python("fuzz a.raft --seeds 0..2 --shrink-time-limit 1ms");
-        assert_contains(&exits_with(1, &search), &["FAILED: Vote Durable"]);
-        assert_contains(
-            &exits_with(1, &with_python("run a.raft")),
-            &["FAILED: Vote Durable", "The run ended with an error", error],
+        let resumed = with_python(
+            "fuzz --set-aside ValueError --seeds 0..8 --json-lines a.jsonl --resume --shrink all \
+             --shrink-time-limit 1ms",
         );
+        let report = exits_with(1, &resumed);
+        assert_eq!(report.matches("Reproduce:").count(), 2, "{report}");
+        assert_contains(&report, &["KeyError: 'odd", "KeyError: 'even"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn dead_clusters_that_are_set_aside_are_inconclusive() {
+        install_variant(STOPS_SERVING);
+        assert_eq!(
+            agreed_last_line(2, "liveness"),
+            "INCONCLUSIVE: 2 seeds, only known failures; 2 ended at a known failure (more than half)"
+        );
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn surviving_single_servers_do_not_make_a_pass() {
+        install_variant(PANICS_AT_VOTE);
+        let line = "INCONCLUSIVE: 19 seeds, only known failures; 17 ended at a known failure (more than half)";
+        assert_eq!(agreed_last_line(19, "NotImplementedError"), line);
+
+        let ignoring = with_python("fuzz --seeds 0..19 --ignore NotImplementedError");
+        assert_contains(&exits_with(1, &ignoring), &[line]);
     }
 }

@@ -194,43 +194,6 @@ fn a_bug_is_found_shrunk_and_recorded() {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
-fn harm_after_a_broken_rule_leads_the_report() {
-    install(&example(&[DOUBLE_VOTE, NO_SNAPSHOTS]));
-    // Every seed has a double vote, but only a few have applied an entry in time for the snapshot.
-    let steps = "at 10ms timeout 1\nat 10ms timeout 2\nat 260ms snapshot 1\n";
-    file(
-        "both.raft",
-        format!("seed 5\nservers 3\nuntil 1s\n{steps}").as_bytes(),
-    );
-
-    let run = exits_with(1, &with_python("run both.raft"));
-    assert_contains(
-        &run,
-        &["earlier in this run: One Vote per Term", "FAILED: Panic\n"],
-    );
-
-    let search = exits_with(1, &with_python("fuzz both.raft"));
-    assert_contains(
-        &search,
-        &[
-            "seed 0 breaks the rule One Vote",
-            "A server stops with an error",
-            "one-vote-per-term/two-votes in 5 runs, first with seed 0",
-            "FAILED: Panic in 1 of 6 seeds; other failures in 5",
-        ],
-    );
-    assert!(!search.contains("no harm"), "{search}");
-    assert!(!search.contains("seed 0, event"), "{search}");
-
-    let fast = exits_with(1, &with_python("run both.raft --fail-fast"));
-    assert_contains(&fast, &["FAILED: One Vote per Term\n"]);
-
-    let known = exits_with(1, &with_python("run both.raft --ignore ValueError"));
-    assert_contains(&known, &["no harm was shown beyond the known failures"]);
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
 fn shrink_minimizes_a_scenario_for_the_program() {
     install(&example(&[DOUBLE_VOTE]));
     file("split.raft", SPLIT_VOTE);
@@ -267,62 +230,6 @@ fn an_unmet_expectation_is_shrunk() {
     let text = exits_with(0, &with_python("shrink unmet.raft"));
     assert_contains(&text, &["crash", "expect leader by 500ms"]);
     assert!(!text.contains("cut 1"), "{text}");
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
-fn an_exception_is_a_finding_that_can_be_ignored() {
-    install(&example(&[NO_SNAPSHOTS]));
-    file("snapshot.raft", SNAPSHOT);
-
-    let text = exits_with(1, &with_python("run snapshot.raft"));
-    assert_contains(
-        &text,
-        &[
-            "server 1: ValueError: <object object> (raft.py:",
-            "Traceback",
-        ],
-    );
-    assert_eq!(text.matches("compacting\n").count(), 1, "{text}");
-    assert!(!text.contains("differ"), "{text}");
-
-    let result = python_json(1, "run snapshot.raft");
-    assert_eq!(result["implementation"]["failures"][0]["property"], "Panic");
-    assert_eq!(
-        violations(&result["implementation"]["recording"]),
-        [Property::RunsOn]
-    );
-
-    let ignored = with_python("run snapshot.raft --ignore ValueError");
-    assert_contains(
-        &exits_with(1, &ignored),
-        &["INCONCLUSIVE: the run ended at a known failure"],
-    );
-    exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
-
-    let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
-    assert_eq!(
-        result["summary"],
-        "3 seeds, only known failures; 3 ended at a known failure (more than half)"
-    );
-    assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
-}
-
-/// A second run in one fresh process would fail in exactly the same way.
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
-fn state_that_servers_share_is_reported_as_nondeterminism() {
-    let start = "def on_start(self, disk):";
-    let shared = format!(
-        "started = []\n    {start}\n        self.started.append(1)\n        assert len(self.started) < 3"
-    );
-    install(&example(&[(start, &shared)]));
-    file("snapshot.raft", SNAPSHOT);
-
-    for command in ["run", "shrink", "fuzz"] {
-        let text = exits_with(1, &with_python(&format!("{command} snapshot.raft")));
-        assert_contains(&text, &["Two runs with the same seed differ", "shared"]);
-    }
 }
 
 #[test]
@@ -582,5 +489,98 @@ mod slow {
         file("fixed", b"");
         let text = exits_with(1, &with_python(fuzz));
         assert_contains(&text, &["warning: seed 0 no longer fails"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn harm_after_a_broken_rule_leads_the_report() {
+        install(&example(&[DOUBLE_VOTE, NO_SNAPSHOTS]));
+        // Every seed has a double vote, but only a few have applied an entry in time for the snapshot.
+        let steps = "at 10ms timeout 1\nat 10ms timeout 2\nat 260ms snapshot 1\n";
+        file(
+            "both.raft",
+            format!("seed 5\nservers 3\nuntil 1s\n{steps}").as_bytes(),
+        );
+
+        let run = exits_with(1, &with_python("run both.raft"));
+        assert_contains(
+            &run,
+            &["earlier in this run: One Vote per Term", "FAILED: Panic\n"],
+        );
+
+        let search = exits_with(1, &with_python("fuzz both.raft"));
+        assert_contains(
+            &search,
+            &[
+                "seed 0 breaks the rule One Vote",
+                "A server stops with an error",
+                "one-vote-per-term/two-votes in 5 runs, first with seed 0",
+                "FAILED: Panic in 1 of 6 seeds; other failures in 5",
+            ],
+        );
+        assert!(!search.contains("no harm"), "{search}");
+        assert!(!search.contains("seed 0, event"), "{search}");
+
+        let fast = exits_with(1, &with_python("run both.raft --fail-fast"));
+        assert_contains(&fast, &["FAILED: One Vote per Term\n"]);
+
+        let known = exits_with(1, &with_python("run both.raft --ignore ValueError"));
+        assert_contains(&known, &["no harm was shown beyond the known failures"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn an_exception_is_a_finding_that_can_be_ignored() {
+        install(&example(&[NO_SNAPSHOTS]));
+        file("snapshot.raft", SNAPSHOT);
+
+        let text = exits_with(1, &with_python("run snapshot.raft"));
+        assert_contains(
+            &text,
+            &[
+                "server 1: ValueError: <object object> (raft.py:",
+                "Traceback",
+            ],
+        );
+        assert_eq!(text.matches("compacting\n").count(), 1, "{text}");
+        assert!(!text.contains("differ"), "{text}");
+
+        let result = python_json(1, "run snapshot.raft");
+        assert_eq!(result["implementation"]["failures"][0]["property"], "Panic");
+        assert_eq!(
+            violations(&result["implementation"]["recording"]),
+            [Property::RunsOn]
+        );
+
+        let ignored = with_python("run snapshot.raft --ignore ValueError");
+        assert_contains(
+            &exits_with(1, &ignored),
+            &["INCONCLUSIVE: the run ended at a known failure"],
+        );
+        exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
+
+        let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
+        assert_eq!(
+            result["summary"],
+            "3 seeds, only known failures; 3 ended at a known failure (more than half)"
+        );
+        assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
+    }
+
+    /// A second run in one fresh process would fail in exactly the same way.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn state_that_servers_share_is_reported_as_nondeterminism() {
+        let start = "def on_start(self, disk):";
+        let shared = format!(
+            "started = []\n    {start}\n        self.started.append(1)\n        assert len(self.started) < 3"
+        );
+        install(&example(&[(start, &shared)]));
+        file("snapshot.raft", SNAPSHOT);
+
+        for command in ["run", "shrink", "fuzz"] {
+            let text = exits_with(1, &with_python(&format!("{command} snapshot.raft")));
+            assert_contains(&text, &["Two runs with the same seed differ", "shared"]);
+        }
     }
 }

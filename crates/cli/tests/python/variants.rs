@@ -109,18 +109,6 @@ fn run(code: i32, arguments: &str, variant: &str, scenario: &str) -> String {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
-fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
-    for (variant, detail) in [
-        ("EvenQuorum undeclared", "declare `commit_quorum`"),
-        ("SharesSnapshots undeclared", "sent InstallSnapshot in term"),
-    ] {
-        let report = run(1, "run a.raft", variant, FAULTS);
-        assert_contains(&report, &[detail, "no harm was shown"]);
-    }
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_misled_simulator_blames_no_guarantee() {
     let report = run(1, "run a.raft", "CountsOnlyCommands", SOLE_VOTER);
     assert_contains(&report, &["could not follow", "Apply each command"]);
@@ -172,34 +160,6 @@ fn the_table_shows_only_what_a_server_has_reported() {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
-fn a_library_that_acknowledges_a_replaced_write_fails() {
-    let without_roles = REPLACED_WRITE.replace("name leader", "name 1") + "\nat 10ms timeout 1";
-    let retried = REPLACED_WRITE.replace("at 1100ms abandon\n", "");
-
-    for (variant, scenario) in [
-        ("AnswersByIndex", REPLACED_WRITE),
-        ("AnswersByIndex", &retried),
-        ("AnswersByIndexUnseen", &without_roles),
-        ("AnswersByIndexAndMisreportsVotes", REPLACED_WRITE),
-        ("AnswersAtAppend", REPLACED_WRITE),
-    ] {
-        let report = run(1, "run a.raft", variant, scenario);
-        assert_contains(
-            &report,
-            &[
-                "acknowledged command 1, but",
-                "linearizability/lost-command",
-                "FAILED: Linearizability",
-            ],
-        );
-    }
-
-    let unfinished = run(0, "run a.raft --until 3s", "AnswersByIndex", REPLACED_WRITE);
-    assert_contains(&unfinished, &["before an acknowledged command was applied"]);
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_command_may_be_applied_long_after_its_acknowledgment_or_be_wiped() {
     let wiped = format!("{CRASH_AFTER_COMMIT}\nat 200ms wipe all");
     for scenario in [CRASH_AFTER_COMMIT, &wiped] {
@@ -221,60 +181,6 @@ fn a_pass_says_whether_the_replies_were_seen() {
         ] {
             assert_eq!(report.matches(UNSEEN_REPLIES).count(), lines, "{report}");
         }
-    }
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
-fn a_leader_must_serve_a_read_once_it_has_committed_a_command() {
-    let only_read = "servers 3\nuntil 1s\nat 10ms timeout 1\nat 100ms write x=1\n\
-        at 500ms timeout 2\nat 900ms settle all\nat 1s read x";
-    let after_write = only_read.replace("at 1s read", "at 1s write y=1\nat 1s read");
-
-    run(0, "run a.raft", "ReadsAfterFirstCommand", only_read);
-    run(0, "run a.raft", "ReadsAfterFirstCommand", &after_write);
-    let report = run(1, "run a.raft", "NoReadsAfterFailover", &after_write);
-    assert_contains(&report, &["a read on S2 did not complete"]);
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
-fn state_that_is_lost_at_a_restart_has_its_own_sentence_and_key() {
-    let restart = "servers 3\nuntil 400ms\nat 1ms timeout 1\nat 300ms crash 2\nat 310ms restart 2";
-
-    for (variant, detail, key) in [
-        (
-            "ResetsVoteAtStart",
-            "S2 voted for S1 in term 1, but has no such vote after its restart",
-            "/vote-lost",
-        ),
-        (
-            "ResetsTermAtStart",
-            "S2 had reached term 1, but is in term 0 after its restart",
-            "/term-lost",
-        ),
-        (
-            "ResetsLogAtStart",
-            "S2 acknowledged entry 1 to S1 in term 1, but has no such entry after its restart",
-            "/entry-lost",
-        ),
-    ] {
-        let report = run(1, "run a.raft --fail-fast", variant, restart);
-        assert_contains(&report, &[detail, key]);
-    }
-}
-
-#[test]
-#[ignore = "needs Python; run by `cargo xtask test`"]
-fn a_leader_that_returns_must_forget_its_earlier_term() {
-    let search = "fuzz --seeds 19..20 --fail-fast --shrink-time-limit 1ms";
-    run(0, search, "Raft", "");
-
-    for variant in ["KeepsMatchIndex", "CountsOldReplies"] {
-        assert_contains(
-            &run(1, search, variant, ""),
-            &["FAILED: Match Index Truthful"],
-        );
     }
 }
 
@@ -413,5 +319,100 @@ mod slow {
                 &[detail],
             );
         }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_library_that_acknowledges_a_replaced_write_fails() {
+        let without_roles = REPLACED_WRITE.replace("name leader", "name 1") + "\nat 10ms timeout 1";
+        let retried = REPLACED_WRITE.replace("at 1100ms abandon\n", "");
+
+        for (variant, scenario) in [
+            ("AnswersByIndex", REPLACED_WRITE),
+            ("AnswersByIndex", &retried),
+            ("AnswersByIndexUnseen", &without_roles),
+            ("AnswersByIndexAndMisreportsVotes", REPLACED_WRITE),
+            ("AnswersAtAppend", REPLACED_WRITE),
+        ] {
+            let report = run(1, "run a.raft", variant, scenario);
+            assert_contains(
+                &report,
+                &[
+                    "acknowledged command 1, but",
+                    "linearizability/lost-command",
+                    "FAILED: Linearizability",
+                ],
+            );
+        }
+
+        let unfinished = run(0, "run a.raft --until 3s", "AnswersByIndex", REPLACED_WRITE);
+        assert_contains(&unfinished, &["before an acknowledged command was applied"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_leader_that_returns_must_forget_its_earlier_term() {
+        let search = "fuzz --seeds 19..20 --fail-fast --shrink-time-limit 1ms";
+        run(0, search, "Raft", "");
+
+        for variant in ["KeepsMatchIndex", "CountsOldReplies"] {
+            assert_contains(
+                &run(1, search, variant, ""),
+                &["FAILED: Match Index Truthful"],
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn state_that_is_lost_at_a_restart_has_its_own_sentence_and_key() {
+        let restart =
+            "servers 3\nuntil 400ms\nat 1ms timeout 1\nat 300ms crash 2\nat 310ms restart 2";
+
+        for (variant, detail, key) in [
+            (
+                "ResetsVoteAtStart",
+                "S2 voted for S1 in term 1, but has no such vote after its restart",
+                "/vote-lost",
+            ),
+            (
+                "ResetsTermAtStart",
+                "S2 had reached term 1, but is in term 0 after its restart",
+                "/term-lost",
+            ),
+            (
+                "ResetsLogAtStart",
+                "S2 acknowledged entry 1 to S1 in term 1, but has no such entry after its restart",
+                "/entry-lost",
+            ),
+        ] {
+            let report = run(1, "run a.raft --fail-fast", variant, restart);
+            assert_contains(&report, &[detail, key]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
+        for (variant, detail) in [
+            ("EvenQuorum undeclared", "declare `commit_quorum`"),
+            ("SharesSnapshots undeclared", "sent InstallSnapshot in term"),
+        ] {
+            let report = run(1, "run a.raft", variant, FAULTS);
+            assert_contains(&report, &[detail, "no harm was shown"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_leader_must_serve_a_read_once_it_has_committed_a_command() {
+        let only_read = "servers 3\nuntil 1s\nat 10ms timeout 1\nat 100ms write x=1\n\
+            at 500ms timeout 2\nat 900ms settle all\nat 1s read x";
+        let after_write = only_read.replace("at 1s read", "at 1s write y=1\nat 1s read");
+
+        run(0, "run a.raft", "ReadsAfterFirstCommand", only_read);
+        run(0, "run a.raft", "ReadsAfterFirstCommand", &after_write);
+        let report = run(1, "run a.raft", "NoReadsAfterFailover", &after_write);
+        assert_contains(&report, &["a read on S2 did not complete"]);
     }
 }

@@ -138,35 +138,6 @@ fn incomplete_failovers_have_a_reason_whose_remedy_works() {
 }
 
 #[test]
-fn figure_16_is_within_15_percent_and_agrees_with_its_curves_and_table() {
-    let answer = form().answer("experiment=figure-16");
-    let curves = curves(&answer.chart.unwrap().draw(SIZE).drawing);
-    let rows = &answer.tables[0].rows;
-    assert_eq!((rows.len(), curves.len()), (10, 10));
-
-    let stated = answer.headline.trim_matches(|c: char| !c.is_ascii_digit());
-    let stated = stated.parse::<f64>().unwrap() / 100.0;
-    assert!(stated <= 0.15, "{rows:?}");
-
-    for (row, curve) in rows.iter().zip(curves) {
-        let (simulated, published) = row[1].trim_end_matches(')').split_once(" (").unwrap();
-        let [simulated, published] = [simulated, published].map(|ms| ms.parse::<f64>().unwrap());
-        assert!(
-            (simulated - published).abs() <= stated * published + 0.5,
-            "{row:?}"
-        );
-
-        for (cell, percent) in row[1..].iter().zip([50.0, 90.0, 99.0]) {
-            match cell.split(' ').next().unwrap().parse() {
-                Ok(stated_ms) => assert_reaches(&curve, percent, stated_ms),
-                // A case may have too few runs for a p99.
-                Err(_) => assert!(percent > 90.0, "{row:?}"),
-            }
-        }
-    }
-}
-
-#[test]
 fn the_scenario_for_explore_replaces_a_crashed_leader() {
     for query in [
         "",
@@ -184,5 +155,40 @@ fn the_scenario_for_explore_replaces_a_crashed_leader() {
             !run.world().hosts()[0].is_up() && run.world().leader().is_some(),
             "{text}"
         );
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn figure_16_is_within_15_percent_and_agrees_with_its_curves_and_table() {
+        let answer = form().answer("experiment=figure-16");
+        let curves = curves(&answer.chart.unwrap().draw(SIZE).drawing);
+        let rows = &answer.tables[0].rows;
+        assert_eq!((rows.len(), curves.len()), (10, 10));
+
+        let stated = answer.headline.trim_matches(|c: char| !c.is_ascii_digit());
+        let stated = stated.parse::<f64>().unwrap() / 100.0;
+        assert!(stated <= 0.15, "{rows:?}");
+
+        for (row, curve) in rows.iter().zip(curves) {
+            let (simulated, published) = row[1].trim_end_matches(')').split_once(" (").unwrap();
+            let [simulated, published] =
+                [simulated, published].map(|ms| ms.parse::<f64>().unwrap());
+            assert!(
+                (simulated - published).abs() <= stated * published + 0.5,
+                "{row:?}"
+            );
+
+            for (cell, percent) in row[1..].iter().zip([50.0, 90.0, 99.0]) {
+                match cell.split(' ').next().unwrap().parse() {
+                    Ok(stated_ms) => assert_reaches(&curve, percent, stated_ms),
+                    // A case may have too few runs for a p99.
+                    Err(_) => assert!(percent > 90.0, "{row:?}"),
+                }
+            }
+        }
     }
 }

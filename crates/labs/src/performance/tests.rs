@@ -193,40 +193,6 @@ fn the_chart_marks_the_users_load_where_the_axis_has_it() {
     assert!(!drawing(60).contains("your load"));
 }
 
-#[test]
-fn the_users_load_is_a_point_of_the_chart_the_table_and_the_csv() {
-    let slow = "round-trip=30ms";
-    // With this round trip, the client cannot offer the fixed rates above 2,000 requests/s.
-    let far = "round-trip=150ms&apply=10us";
-    for (settings, fixed_rates, loads) in [
-        ("", 10, &[10, 11, 200, 750, 1_300, 10_000][..]),
-        (slow, 10, &[1_400]),
-        (far, 8, &[2_500, 5_000, 9_999]),
-    ] {
-        // The series of the fixed rates come last, and do not depend on the load.
-        let series = form().question(settings).unwrap().series();
-        let fixed = run_all(&series[series.len() - RATES.len()..]);
-
-        for &load in loads {
-            let question = form().question(&format!("{settings}&load={load}")).unwrap();
-            let series = question.series();
-            let measured = series[0].run();
-            let median_ms = Sample::of(&measured).quantile(0.5);
-
-            // The series with halved costs are not charted.
-            let mut results = vec![measured; series.len() - RATES.len()];
-            results.extend(fixed.iter().cloned());
-            let answer = question.answer(&results);
-
-            let mut rates: BTreeSet<u64> = RATES[..fixed_rates].iter().copied().collect();
-            rates.insert(load);
-            let listed: Vec<u64> = column(&answer, 0).iter().map(|rate| *rate as u64).collect();
-            assert_eq!(listed, Vec::from_iter(rates), "{settings}");
-            assert_charted(&answer, load, median_ms);
-        }
-    }
-}
-
 /// Asserts that every part of `answer` that states the median at `load` agrees with `median_ms`.
 fn assert_charted(answer: &Answer, load: u64, median_ms: f64) {
     let table = &answer.tables[0];
@@ -363,4 +329,43 @@ fn slow_disks_and_links_never_saturate_and_the_answer_says_so() {
         form().answer("disk=50ms&round-trip=20ms&apply=10us&load=2000&vary=disk&disks=50ms");
     assert_close(&column(&answer, 1), &[2_000.0]);
     assert!(answer.details.concat().contains("never saturate"));
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_users_load_is_a_point_of_the_chart_the_table_and_the_csv() {
+        let slow = "round-trip=30ms";
+        // With this round trip, the client cannot offer the fixed rates above 2,000 requests/s.
+        let far = "round-trip=150ms&apply=10us";
+        for (settings, fixed_rates, loads) in [
+            ("", 10, &[10, 11, 200, 750, 1_300, 10_000][..]),
+            (slow, 10, &[1_400]),
+            (far, 8, &[2_500, 5_000, 9_999]),
+        ] {
+            // The series of the fixed rates come last, and do not depend on the load.
+            let series = form().question(settings).unwrap().series();
+            let fixed = run_all(&series[series.len() - RATES.len()..]);
+
+            for &load in loads {
+                let question = form().question(&format!("{settings}&load={load}")).unwrap();
+                let series = question.series();
+                let measured = series[0].run();
+                let median_ms = Sample::of(&measured).quantile(0.5);
+
+                // The series with halved costs are not charted.
+                let mut results = vec![measured; series.len() - RATES.len()];
+                results.extend(fixed.iter().cloned());
+                let answer = question.answer(&results);
+
+                let mut rates: BTreeSet<u64> = RATES[..fixed_rates].iter().copied().collect();
+                rates.insert(load);
+                let listed: Vec<u64> = column(&answer, 0).iter().map(|rate| *rate as u64).collect();
+                assert_eq!(listed, Vec::from_iter(rates), "{settings}");
+                assert_charted(&answer, load, median_ms);
+            }
+        }
+    }
 }

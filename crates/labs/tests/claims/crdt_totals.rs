@@ -83,27 +83,6 @@ fn check_final_picture(comparison: &CrdtComparison, case: &str) {
 }
 
 #[test]
-fn every_setting_of_the_lab_accounts_for_its_final_value() {
-    for app in APPS {
-        for sides in CrdtParameters::SIDES {
-            for partition_ms in CrdtParameters::PARTITIONS_MS {
-                for latency_ms in CrdtParameters::LATENCIES_MS {
-                    let parameters = CrdtParameters {
-                        app,
-                        sides,
-                        partition_ms,
-                        latency_ms,
-                    };
-                    let comparison = run(app, parameters.scenario().unwrap());
-                    check_table(&comparison, &format!("{parameters:?}"));
-                    check_final_picture(&comparison, &format!("{parameters:?}"));
-                }
-            }
-        }
-    }
-}
-
-#[test]
 fn the_table_accounts_for_the_final_value_of_any_scenario() {
     let clients = "client near 1 every 300ms\nclient near 4 every 450ms\nuntil 4s\n";
     for (lines, expected) in [
@@ -137,4 +116,30 @@ fn a_withdrawal_that_is_never_answered_is_accounted_for() {
     let comparison = run(ExampleApp::Bank, Scenario::parse(text).unwrap());
     check_table(&comparison, text);
     assert_eq!(total(&rows(&comparison), 0, "took effect"), 1);
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_setting_of_the_lab_accounts_for_its_final_value() {
+        for app in APPS {
+            for sides in CrdtParameters::SIDES {
+                for partition_ms in CrdtParameters::PARTITIONS_MS {
+                    for latency_ms in CrdtParameters::LATENCIES_MS {
+                        let parameters = CrdtParameters {
+                            app,
+                            sides,
+                            partition_ms,
+                            latency_ms,
+                        };
+                        let comparison = run(app, parameters.scenario().unwrap());
+                        check_table(&comparison, &format!("{parameters:?}"));
+                        check_final_picture(&comparison, &format!("{parameters:?}"));
+                    }
+                }
+            }
+        }
+    }
 }

@@ -161,15 +161,6 @@ fn check_attack(threat: Threat, protection: Protection) {
 }
 
 #[test]
-fn real_cryptography_agrees_with_the_simulator() {
-    for &threat in THREATS {
-        for &protection in &PROTECTIONS[1..] {
-            check_attack(threat, protection);
-        }
-    }
-}
-
-#[test]
 fn every_level_detects_tampering_and_only_encryption_hides_the_message() {
     for &protection in &PROTECTIONS[1..] {
         let mut header = Seal {
@@ -194,5 +185,19 @@ fn every_level_detects_tampering_and_only_encryption_hides_the_message() {
 
         header.sequence += 1;
         assert!(!is_authentic(&header, &sealed));
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn real_cryptography_agrees_with_the_simulator() {
+        for &threat in THREATS {
+            for &protection in &PROTECTIONS[1..] {
+                check_attack(threat, protection);
+            }
+        }
     }
 }

@@ -252,23 +252,6 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
 }
 
 #[test]
-fn timeout_advice_holds_when_it_is_followed() {
-    let mut outcomes = BTreeMap::new();
-    let mut failures = Vec::new();
-    // In these clusters, the effects of the first election last unusually long.
-    for seed in cluster_seeds(4).chain([92, 126, 153]) {
-        let text = random_cluster_text(seed);
-        match check_advice(&text, seed % 3 == 2) {
-            Ok(label) => *outcomes.entry(label).or_insert(0) += 1,
-            Err(problem) => failures.push(format!("cluster {seed}: {problem}\n{text}")),
-        }
-    }
-
-    println!("{outcomes:?}");
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-#[test]
 fn the_oracle_rejects_numbers_from_a_different_cluster() {
     let parse = |text| Arc::new(Scenario::parse(text).unwrap());
     let search = TimeoutSearch {
@@ -283,5 +266,27 @@ fn the_oracle_rejects_numbers_from_a_different_cluster() {
     for text in ["servers 3\nloss 20%", "servers 5\nlatency 40ms"] {
         let scenario = &parse(text);
         assert!(Oracle { scenario }.check(lossless).is_err(), "{text}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn timeout_advice_holds_when_it_is_followed() {
+        let mut outcomes = BTreeMap::new();
+        let mut failures = Vec::new();
+        // In these clusters, the effects of the first election last unusually long.
+        for seed in cluster_seeds(4).chain([92, 126, 153]) {
+            let text = random_cluster_text(seed);
+            match check_advice(&text, seed % 3 == 2) {
+                Ok(label) => *outcomes.entry(label).or_insert(0) += 1,
+                Err(problem) => failures.push(format!("cluster {seed}: {problem}\n{text}")),
+            }
+        }
+
+        println!("{outcomes:?}");
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
     }
 }

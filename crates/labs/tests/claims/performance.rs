@@ -126,43 +126,48 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
     });
 }
 
-#[test]
-fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
-    check_clusters(|_, text, timeout_us| {
-        let mut scenario = Scenario::parse(text).unwrap();
-        // A slow state machine keeps the rates, and with them the runs, small.
-        let apply_us = timeout_us / 15;
-        scenario.cluster.options.apply_latency.apply_us = apply_us;
-        scenario.cluster.clients.clear();
-        let test = LoadTest {
-            scenario: Arc::new(scenario),
-            seeds: 0..10,
-        };
+mod slow {
+    use super::*;
 
-        // Rates far beyond the limit of the state machine only take time.
-        let mut series = test.series();
-        let useful = series
-            .iter()
-            .take_while(|series| {
-                series.scenario.cluster.clients[0].think_time.max_us >= apply_us / 2
-            })
-            .count();
-        series.truncate(useful.max(1));
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
+        check_clusters(|_, text, timeout_us| {
+            let mut scenario = Scenario::parse(text).unwrap();
+            // A slow state machine keeps the rates, and with them the runs, small.
+            let apply_us = timeout_us / 15;
+            scenario.cluster.options.apply_latency.apply_us = apply_us;
+            scenario.cluster.clients.clear();
+            let test = LoadTest {
+                scenario: Arc::new(scenario),
+                seeds: 0..10,
+            };
 
-        let report = test.report(&run_all(&series));
-        let Some(rate) = report.last_below_knee().map(|level| level.rate) else {
-            return Ok(format!("overloaded: {:?}", report.failure));
-        };
+            // Rates far beyond the limit of the state machine only take time.
+            let mut series = test.series();
+            let useful = series
+                .iter()
+                .take_while(|series| {
+                    series.scenario.cluster.clients[0].think_time.max_us >= apply_us / 2
+                })
+                .count();
+            series.truncate(useful.max(1));
 
-        let seen = observe(&test.series_at(rate).scenario, 1_000..1_050);
-        let offered = rate as f64 * seen.workload_us as f64 / 1e6;
-        let served = seen.latencies_us.len() as f64;
-        // The margin allows for sampling error, and for the requests in flight at the end.
-        if served < 0.7 * offered - 3.0 * offered.sqrt() {
-            return Err(format!(
-                "{served} of {offered} requests succeed at {rate} per second"
-            ));
-        }
-        Ok(format!("below the knee: {rate}"))
-    });
+            let report = test.report(&run_all(&series));
+            let Some(rate) = report.last_below_knee().map(|level| level.rate) else {
+                return Ok(format!("overloaded: {:?}", report.failure));
+            };
+
+            let seen = observe(&test.series_at(rate).scenario, 1_000..1_050);
+            let offered = rate as f64 * seen.workload_us as f64 / 1e6;
+            let served = seen.latencies_us.len() as f64;
+            // The margin allows for sampling error, and for the requests in flight at the end.
+            if served < 0.7 * offered - 3.0 * offered.sqrt() {
+                return Err(format!(
+                    "{served} of {offered} requests succeed at {rate} per second"
+                ));
+            }
+            Ok(format!("below the knee: {rate}"))
+        });
+    }
 }

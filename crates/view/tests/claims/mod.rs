@@ -137,9 +137,7 @@ fn seeds(default: Range<u64>) -> Range<u64> {
     first.parse().unwrap()..end.parse().unwrap()
 }
 
-#[test]
-fn every_statement_about_a_random_run_is_true() {
-    let seeds = seeds(0..200);
+fn assert_statements_are_true(seeds: Range<u64>) -> Tally {
     let tally = fuzz(seeds.clone(), |_, _| {});
 
     let statements: u64 = tally.checked.values().sum();
@@ -153,47 +151,15 @@ fn every_statement_about_a_random_run_is_true() {
             "{}",
             generate(seeds.start, &mut runs::Rng::new(seeds.start)).0
         );
-        return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
     }
     assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
+    tally
+}
 
-    for kind in [
-        "Available",
-        "Running",
-        "LeadsWithoutQuorum",
-        "Outage",
-        "Working",
-        "Wait",
-        "Undoes",
-        "LeavesNo",
-        "NoNote",
-        "CannotStoreWrites",
-        "Completed",
-        "Refused",
-        "During",
-        "Tenure",
-        "ElectionSeries",
-        "Elected",
-        "SteppedDown",
-        "Overwritten",
-        "SnapshotSent",
-        "Acted",
-        "Crashed",
-        "Restarted",
-        "Campaigned",
-        "NoMajority",
-        "LogBehind",
-        "SnapshotTaken",
-        "Waiting",
-        "NoQuorum",
-        "Retried",
-        "Joining",
-        "Trigger",
-        "TimerReset",
-        "WhyStep",
-    ] {
-        assert!(tally.checked.contains_key(kind), "{kind} was never checked");
-    }
+#[test]
+fn every_statement_about_a_random_run_is_true() {
+    let tally = assert_statements_are_true(seeds(0..20));
+    assert!(!tally.checked.is_empty());
 }
 
 /// Asserts that the fuzzer rejects a statement that starts with `kind` once `tamper` adds it.
@@ -233,4 +199,51 @@ fn detects_a_cut_link_that_is_called_isolation() {
             .claims
             .extend(found.map(|id| Claim::Isolated(vec![id])));
     });
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_kind_of_statement_occurs_and_is_true() {
+        let tally = assert_statements_are_true(0..200);
+        for kind in [
+            "Available",
+            "Running",
+            "LeadsWithoutQuorum",
+            "Outage",
+            "Working",
+            "Wait",
+            "Undoes",
+            "LeavesNo",
+            "NoNote",
+            "CannotStoreWrites",
+            "Completed",
+            "Refused",
+            "During",
+            "Tenure",
+            "ElectionSeries",
+            "Elected",
+            "SteppedDown",
+            "Overwritten",
+            "SnapshotSent",
+            "Acted",
+            "Crashed",
+            "Restarted",
+            "Campaigned",
+            "NoMajority",
+            "LogBehind",
+            "SnapshotTaken",
+            "Waiting",
+            "NoQuorum",
+            "Retried",
+            "Joining",
+            "Trigger",
+            "TimerReset",
+            "WhyStep",
+        ] {
+            assert!(tally.checked.contains_key(kind), "{kind} was never checked");
+        }
+    }
 }

@@ -67,19 +67,6 @@ fn repository() -> PathBuf {
 }
 
 #[test]
-fn built_in_scenarios_can_be_read() {
-    let mut timed = 0;
-    for folder in [EXAMPLES, CHAPTERS, CHALLENGES, RULES, ATTACKS, CRDT] {
-        for name in folder.names() {
-            let mut scenario = Scenario::parse(folder.get(name).unwrap()).unwrap();
-            scenario.until = scenario.until.min(crate::BUILT_IN_LIMIT);
-            timed += check(name, scenario, u64::MAX);
-        }
-    }
-    assert!(timed > 4_000, "{timed}");
-}
-
-#[test]
 fn article_figures_can_be_read() {
     let mut timed = 0;
     for path in crate::files::files_in(&repository().join("static/article"), "raft") {
@@ -96,21 +83,6 @@ fn recordings_can_be_read() {
         let scenario = Recording::parse(&text).unwrap().scenario();
         assert!(check(example.key, Scenario::clone(&scenario), u64::MAX) > 0);
     }
-}
-
-#[test]
-fn random_scenarios_can_be_read() {
-    let mut timed = 0;
-    for seed in 0..200 {
-        let (scenario, until) = generate(seed, &mut Rng::new(seed));
-        let scenario = Scenario {
-            seed,
-            until,
-            ..scenario
-        };
-        timed += check(&format!("seed {seed}"), scenario, MAX_GENERATED_EVENTS);
-    }
-    assert!(timed > 4_000, "{timed}");
 }
 
 #[test]
@@ -139,5 +111,39 @@ fn extreme_settings_can_be_read() {
         let text = format!("{lines}\nuntil 3000s\nat 400ms write x=1\nat 500ms crash leader\n");
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{lines}: {error}"));
         check(lines, scenario, MAX_GENERATED_EVENTS);
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn random_scenarios_can_be_read() {
+        let mut timed = 0;
+        for seed in 0..200 {
+            let (scenario, until) = generate(seed, &mut Rng::new(seed));
+            let scenario = Scenario {
+                seed,
+                until,
+                ..scenario
+            };
+            timed += check(&format!("seed {seed}"), scenario, MAX_GENERATED_EVENTS);
+        }
+        assert!(timed > 4_000, "{timed}");
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn built_in_scenarios_can_be_read() {
+        let mut timed = 0;
+        for folder in [EXAMPLES, CHAPTERS, CHALLENGES, RULES, ATTACKS, CRDT] {
+            for name in folder.names() {
+                let mut scenario = Scenario::parse(folder.get(name).unwrap()).unwrap();
+                scenario.until = scenario.until.min(crate::BUILT_IN_LIMIT);
+                timed += check(name, scenario, u64::MAX);
+            }
+        }
+        assert!(timed > 4_000, "{timed}");
     }
 }

@@ -45,30 +45,6 @@ fn every_break_it_story_is_recognized_from_its_text() {
 }
 
 #[test]
-fn no_break_it_story_takes_more_than_30_seconds() {
-    let mut durations_ms = Vec::new();
-    for rule in Rule::all() {
-        let broken = RuleStory::broken(rule).unwrap();
-        let repaired = RuleStory::repaired(&broken.scenario, rule);
-        assert!(broken.fails && !repaired.fails, "{}", rule.name());
-
-        let step = forbidden_step(&new_run(broken.scenario.clone()));
-        let decisive = Time(step.unwrap().time_us);
-        for (story, state) in [(broken, "off"), (repaired, "on")] {
-            let name = format!("rule {} {state}, from {:?}", rule.name(), story.start);
-            assert!(story.start <= decisive, "{name} skips the decisive step");
-
-            let mut run = new_run(story.scenario);
-            run.seek_time(story.start);
-            let mut film = Film::new(run, story.start);
-            film.pacer.skip_reading();
-            durations_ms.push((name, film.play_to(story.stop)));
-        }
-    }
-    assert_within(30.0, &durations_ms);
-}
-
-#[test]
 fn the_first_recommended_story_ends_after_a_few_split_votes() {
     let story = RuleStory::broken(Rule::find("random-timeouts").unwrap()).unwrap();
     let mut film = Film::new(new_run(story.scenario), story.start);
@@ -121,15 +97,6 @@ fn steps_of_chapters_and_examples_are_short() {
 }
 
 #[test]
-fn an_attack_plays_for_less_than_a_minute() {
-    for name in ATTACKS.names() {
-        let mut film = Film::of(ATTACKS.get(name).unwrap(), ms(0));
-        let end = Stop::End(Position::at(film.run.scenario().until));
-        assert_within(60.0, &[(name, film.play_to(end))]);
-    }
-}
-
-#[test]
 fn an_application_plays_for_14_seconds() {
     for name in CRDT.names() {
         let scenario = Scenario::parse(CRDT.get(name).unwrap()).unwrap();
@@ -165,4 +132,43 @@ fn a_repaired_story_ends_with_a_working_leader_if_its_faults_allow_one() {
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn an_attack_plays_for_less_than_a_minute() {
+        for name in ATTACKS.names() {
+            let mut film = Film::of(ATTACKS.get(name).unwrap(), ms(0));
+            let end = Stop::End(Position::at(film.run.scenario().until));
+            assert_within(60.0, &[(name, film.play_to(end))]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_break_it_story_takes_more_than_30_seconds() {
+        let mut durations_ms = Vec::new();
+        for rule in Rule::all() {
+            let broken = RuleStory::broken(rule).unwrap();
+            let repaired = RuleStory::repaired(&broken.scenario, rule);
+            assert!(broken.fails && !repaired.fails, "{}", rule.name());
+
+            let step = forbidden_step(&new_run(broken.scenario.clone()));
+            let decisive = Time(step.unwrap().time_us);
+            for (story, state) in [(broken, "off"), (repaired, "on")] {
+                let name = format!("rule {} {state}, from {:?}", rule.name(), story.start);
+                assert!(story.start <= decisive, "{name} skips the decisive step");
+
+                let mut run = new_run(story.scenario);
+                run.seek_time(story.start);
+                let mut film = Film::new(run, story.start);
+                film.pacer.skip_reading();
+                durations_ms.push((name, film.play_to(story.stop)));
+            }
+        }
+        assert_within(30.0, &durations_ms);
+    }
 }

@@ -345,7 +345,8 @@ impl ExtendedTest<'_> {
         println!("{}={value}", self.variable);
 
         let mut command = cargo(&["test", "--release", "--package", self.package]);
-        command.args(["--test", self.program, self.filter, "--", "--nocapture"]);
+        command.args(["--test", self.program, self.filter]);
+        command.args(["--", "--include-ignored", "--nocapture"]);
         run_command(command.env(self.variable, value))
     }
 }

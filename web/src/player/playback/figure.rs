@@ -166,37 +166,6 @@ mod tests {
     }
 
     #[test]
-    fn waiting_changes_neither_a_step_nor_its_outcome() {
-        for_each_figure(|playback, name| {
-            let (figure, _) = playback.figure().unwrap();
-            let mut scripted = scripted_run(&playback.run);
-            // From no wait at all to one that is long enough for the heartbeats to loop.
-            for wait_ms in [0.0, 370.0, 4_100.0, 90_000.0] {
-                for (index, step) in figure.steps.iter().enumerate() {
-                    scripted.seek(step.hold.moment);
-                    let digest = playback.run.world().digest();
-                    assert_eq!(digest, scripted.world().digest(), "{name}");
-
-                    for _ in 0..FRAMES_PER_WAIT {
-                        playback.advance(
-                            wait_ms / f64::from(FRAMES_PER_WAIT),
-                            IS_SELF_PACED,
-                            &|| false,
-                        );
-                    }
-                    assert_eq!(figure.phase(&playback.run), Phase::At(index), "{name}");
-                    assert_eq!(servers(&playback.run), servers(&scripted), "{name}");
-
-                    playback.press_figure();
-                    if playback.has_stop() {
-                        playback.advance(60_000.0, IS_SELF_PACED, &|| false);
-                    }
-                }
-            }
-        });
-    }
-
-    #[test]
     fn a_figure_can_end_at_any_later_caption() {
         for_each_figure(|playback, name| {
             let (whole, _) = playback.figure().unwrap();
@@ -234,5 +203,41 @@ mod tests {
             assert!(playback.run.world().leader().is_some(), "{name}");
             assert_eq!(playback.figure().unwrap().1, Phase::Unscripted, "{name}");
         });
+    }
+
+    mod slow {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn waiting_changes_neither_a_step_nor_its_outcome() {
+            for_each_figure(|playback, name| {
+                let (figure, _) = playback.figure().unwrap();
+                let mut scripted = scripted_run(&playback.run);
+                // From no wait at all to one that is long enough for the heartbeats to loop.
+                for wait_ms in [0.0, 370.0, 4_100.0, 90_000.0] {
+                    for (index, step) in figure.steps.iter().enumerate() {
+                        scripted.seek(step.hold.moment);
+                        let digest = playback.run.world().digest();
+                        assert_eq!(digest, scripted.world().digest(), "{name}");
+
+                        for _ in 0..FRAMES_PER_WAIT {
+                            playback.advance(
+                                wait_ms / f64::from(FRAMES_PER_WAIT),
+                                IS_SELF_PACED,
+                                &|| false,
+                            );
+                        }
+                        assert_eq!(figure.phase(&playback.run), Phase::At(index), "{name}");
+                        assert_eq!(servers(&playback.run), servers(&scripted), "{name}");
+
+                        playback.press_figure();
+                        if playback.has_stop() {
+                            playback.advance(60_000.0, IS_SELF_PACED, &|| false);
+                        }
+                    }
+                }
+            });
+        }
     }
 }

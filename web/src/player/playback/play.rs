@@ -349,21 +349,6 @@ mod tests {
     }
 
     #[test]
-    fn built_in_scenarios_show_every_caption_long_enough() {
-        // Random faults has no captions, and plays for an hour.
-        for file in LIST.iter().filter(|file| file.key != RANDOM_FAULTS) {
-            for speed in [Speed::Normal, Speed::Fixed(50.0)] {
-                let mut captions = display_times(file.text(), speed);
-                assert!(captions.pop().is_some(), "{} says nothing", file.key);
-                for (text, ms) in captions {
-                    let is_read = ms + FRAME_MS >= reading_ms(&text);
-                    assert!(is_read, "{speed:?}: {text} stood {ms} ms");
-                }
-            }
-        }
-    }
-
-    #[test]
     fn a_caption_does_not_stay_much_longer_than_its_reading_time() {
         let text = "servers 3\nuntil 1s\nwhen election say \"One asks the others for votes.\"\n\
                     then when leader say \"It leads.\"\nthen after 2ms say \"Now it writes.\"\n";
@@ -385,6 +370,26 @@ mod tests {
             playback.resume();
             assert_eq!(playback.playhead().playing, was_playing);
             playback.play();
+        }
+    }
+
+    mod slow {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn built_in_scenarios_show_every_caption_long_enough() {
+            // Random faults has no captions, and plays for an hour.
+            for file in LIST.iter().filter(|file| file.key != RANDOM_FAULTS) {
+                for speed in [Speed::Normal, Speed::Fixed(50.0)] {
+                    let mut captions = display_times(file.text(), speed);
+                    assert!(captions.pop().is_some(), "{} says nothing", file.key);
+                    for (text, ms) in captions {
+                        let is_read = ms + FRAME_MS >= reading_ms(&text);
+                        assert!(is_read, "{speed:?}: {text} stood {ms} ms");
+                    }
+                }
+            }
         }
     }
 }

@@ -155,45 +155,6 @@ mod tests {
     }
 
     #[test]
-    fn a_link_to_an_experiment_is_paused_and_undoes_it_as_a_whole() {
-        at_every_step(|player, step| {
-            let before = digest(player);
-            act(player, "submit write q=1");
-
-            let reloaded = Player::new();
-            reloaded.open_link(&link(player)).unwrap();
-            assert!(is_script_stopped(&reloaded), "{step}");
-            reloaded.update(Playback::undo);
-            assert_eq!(digest(&reloaded), before, "{step}");
-        });
-    }
-
-    #[test]
-    fn a_servers_button_either_pauses_a_chapter_or_does_what_it_invites() {
-        let mut accepted_requests = 0;
-        at_every_step(|player, step| {
-            let invitation = player.with(|run, _| run.world().invitation());
-            for id in (1..=3).map(ServerId) {
-                let selection = Selection::Server(id);
-                for item in player.with(|run, _| context_commands(run.world(), selection)) {
-                    let UiCommand::Act(actions) = item.command else {
-                        continue;
-                    };
-                    player.act_all(actions.clone());
-                    if !is_script_stopped(player) {
-                        let invited = invitation.clone().expect(step).action.with_target(id);
-                        accepted_requests += usize::from(invited.is_request());
-                        assert_eq!(actions, [invited], "{step}");
-                    }
-                    player.update(Playback::undo);
-                }
-            }
-        });
-        // Chapter 3 offers two followers, and chapters 1, 5, 8 and 10 one server each.
-        assert_eq!(accepted_requests, 6);
-    }
-
-    #[test]
     fn every_invited_action_continues_its_chapter() {
         let mut invitations = 0;
         at_every_step(|player, step| {
@@ -259,5 +220,50 @@ mod tests {
                 .into(),
         );
         assert!(is_script_stopped(&player));
+    }
+
+    mod slow {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_servers_button_either_pauses_a_chapter_or_does_what_it_invites() {
+            let mut accepted_requests = 0;
+            at_every_step(|player, step| {
+                let invitation = player.with(|run, _| run.world().invitation());
+                for id in (1..=3).map(ServerId) {
+                    let selection = Selection::Server(id);
+                    for item in player.with(|run, _| context_commands(run.world(), selection)) {
+                        let UiCommand::Act(actions) = item.command else {
+                            continue;
+                        };
+                        player.act_all(actions.clone());
+                        if !is_script_stopped(player) {
+                            let invited = invitation.clone().expect(step).action.with_target(id);
+                            accepted_requests += usize::from(invited.is_request());
+                            assert_eq!(actions, [invited], "{step}");
+                        }
+                        player.update(Playback::undo);
+                    }
+                }
+            });
+            // Chapter 3 offers two followers, and chapters 1, 5, 8 and 10 one server each.
+            assert_eq!(accepted_requests, 6);
+        }
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_link_to_an_experiment_is_paused_and_undoes_it_as_a_whole() {
+            at_every_step(|player, step| {
+                let before = digest(player);
+                act(player, "submit write q=1");
+
+                let reloaded = Player::new();
+                reloaded.open_link(&link(player)).unwrap();
+                assert!(is_script_stopped(&reloaded), "{step}");
+                reloaded.update(Playback::undo);
+                assert_eq!(digest(&reloaded), before, "{step}");
+            });
+        }
     }
 }

@@ -78,21 +78,6 @@ fn no_script_depends_on_the_entries_that_it_hides() {
     assert!(offenders.is_empty(), "{offenders:?}");
 }
 
-#[test]
-fn entries_appear_once_a_decision_depends_on_them() {
-    let mut revealed = 0;
-    for text in scenarios_that_hide_entries() {
-        for moves in EXPERIMENTS {
-            let mut screen = Screen::new(LAPTOP, &text, 600);
-            for &step in moves {
-                perform(&mut screen, step);
-            }
-            revealed += usize::from(screen.painter.window.has_indexes);
-        }
-    }
-    assert!(revealed >= 20, "only {revealed} experiments needed a no-op");
-}
-
 fn perform(screen: &mut Screen, step: Move) {
     match step {
         Move::Wait => watch(screen, 1_000_000),
@@ -163,4 +148,24 @@ fn has_column(screen: &Screen, host: &Host, index: Index) -> bool {
     let entry = host.node().log().get(index);
     let is_noop = entry.is_some_and(|entry| matches!(entry.payload, Payload::Noop));
     !screen.all("log").is_empty() && (screen.painter.window.has_indexes || !is_noop)
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn entries_appear_once_a_decision_depends_on_them() {
+        let mut revealed = 0;
+        for text in scenarios_that_hide_entries() {
+            for moves in EXPERIMENTS {
+                let mut screen = Screen::new(LAPTOP, &text, 600);
+                for &step in moves {
+                    perform(&mut screen, step);
+                }
+                revealed += usize::from(screen.painter.window.has_indexes);
+            }
+        }
+        assert!(revealed >= 20, "only {revealed} experiments needed a no-op");
+    }
 }

@@ -11,6 +11,7 @@ mod phrases;
 mod stories;
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -213,32 +214,20 @@ fn fixed_scenarios() -> Vec<Arc<Scenario>> {
     all
 }
 
-#[test]
-fn every_word_in_the_picture_is_true() {
-    let phrases = Phrases::new();
-    let oracles = Oracles::new();
+/// Returns the first falsehood in each of the random runs with these seeds.
+fn random_falsehoods(seeds: Range<u64>, phrases: &Phrases, oracles: &Oracles) -> Vec<String> {
     let mut failures = Vec::new();
-    for (number, scenario) in fixed_scenarios().into_iter().enumerate() {
-        let until = scenario.until.min(crate::BUILT_IN_LIMIT);
-        let failure = first_falsehood(scenario, until, &phrases, &oracles, str::to_owned);
-        failures.extend(failure.map(|failure| format!("scenario {number}: {failure}")));
-    }
-
-    for seed in seeds(0..150) {
+    for seed in seeds {
         let (scenario, until) = random_scenario(seed);
-        let failure = first_falsehood(scenario, until, &phrases, &oracles, str::to_owned);
+        let failure = first_falsehood(scenario, until, phrases, oracles, str::to_owned);
         failures.extend(failure.map(|failure| format!("seed {seed}: {failure}")));
     }
+    failures
+}
 
-    if std::env::var_os("CLAIM_SEEDS").is_none() {
-        failures.extend(
-            phrases
-                .unseen()
-                .into_iter()
-                .chain(oracles.unseen().map(|phrase| phrase as &str))
-                .map(|phrase| format!("never checked: {phrase}")),
-        );
-    }
+#[test]
+fn every_word_in_the_picture_is_true() {
+    let failures = random_falsehoods(seeds(0..20), &Phrases::new(), &Oracles::new());
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
@@ -272,4 +261,30 @@ fn detects_wrong_counts_names_and_reasons() {
 
     assert!(!detects(str::to_owned as fn(&str) -> String));
     assert_eq!(tampers.map(detects), [true; 5]);
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_phrase_occurs_and_is_true() {
+        let phrases = Phrases::new();
+        let oracles = Oracles::new();
+        let mut failures = random_falsehoods(0..150, &phrases, &oracles);
+        for (number, scenario) in fixed_scenarios().into_iter().enumerate() {
+            let until = scenario.until.min(crate::BUILT_IN_LIMIT);
+            let failure = first_falsehood(scenario, until, &phrases, &oracles, str::to_owned);
+            failures.extend(failure.map(|failure| format!("scenario {number}: {failure}")));
+        }
+
+        failures.extend(
+            phrases
+                .unseen()
+                .into_iter()
+                .chain(oracles.unseen().map(|phrase| phrase as &str))
+                .map(|phrase| format!("never checked: {phrase}")),
+        );
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
+    }
 }

@@ -131,24 +131,27 @@ fn screens(operations: &[Operation], reloads: &[usize]) -> Vec<String> {
     screens
 }
 
-proptest! {
-    #![proptest_config(Config {
-        cases: 150,
+fn check_reloads(cases: u32) {
+    let config = Config {
+        cases,
         rng_seed: RngSeed::Fixed(126),
         failure_persistence: None,
         ..Config::default()
-    })]
-
-    #[test]
-    fn a_reload_changes_nothing(
+    };
+    proptest!(config, |(
         operations in prop::collection::vec(operation(), 30),
         reloads in prop::collection::vec(0..30_usize, 1..4),
-    ) {
+    )| {
         let expected = screens(&operations, &[]);
         for (index, screen) in screens(&operations, &reloads).iter().enumerate() {
             prop_assert_eq!(screen, &expected[index], "after operation {}", index);
         }
-    }
+    });
+}
+
+#[test]
+fn a_reload_changes_nothing() {
+    check_reloads(15);
 }
 
 /// Returns a tab with a write, a crash and a second write, which is rewound to after the first.
@@ -389,5 +392,13 @@ fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
             RunDocument::decode(&text.replace(valid, damaged)).is_none(),
             "{damaged}"
         );
+    }
+}
+
+mod slow {
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_reload_changes_nothing_in_many_sessions() {
+        super::check_reloads(150);
     }
 }
