@@ -1,7 +1,7 @@
 //! Kills, pauses and replaces server processes under client load, then checks the clients' history
 //! with the simulator's linearizability checker.
 //!
-//! The test runs for about three seconds, or for `STORE_SECONDS` if that is set. It cannot detect a
+//! The test runs for about ten seconds, or for `STORE_SECONDS` if that is set. It cannot detect a
 //! missing `fsync`, because the page cache survives when a process is killed.
 
 use std::collections::BTreeMap;
@@ -44,7 +44,7 @@ fn an_empty_list_of_addresses_is_an_error() {
 
 #[test]
 fn history_is_linearizable_under_crashes_pauses_and_replacements() {
-    let seconds = env::var("STORE_SECONDS").map_or(3, |text| text.parse().expect("a number"));
+    let seconds = env::var("STORE_SECONDS").map_or(10, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::start();
     let addresses = cluster.addresses.clone();
     let clock = Clock {

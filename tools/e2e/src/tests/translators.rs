@@ -14,11 +14,11 @@ use crate::ui_states::{VIEWS, perform};
 const TRANSLATOR: &str = include_str!("../scripts/translator.js");
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
+    journey(test(
         "text_stays_current_when_a_translator_replaces_it",
         "index.html",
         |browser, server| follow(browser, server, "replace", TOURS),
-    ),
+    )),
     test(
         "text_stays_current_when_a_translator_reuses_it",
         "index.html",
