@@ -7,12 +7,14 @@ mod cache;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use self::cache::{cache_dir, fetch_prebuilt, install_pinned};
+use self::cache::{cache_dir, fetch_prebuilt, install_pinned, install_pinned_or_older};
 pub(crate) use self::cache::{install_crate, npm_package, python};
 use crate::TaskResult;
 use crate::install::pinned;
 use crate::process::{command, output, path_with, run};
 
+/// The oldest release that `Trunk.toml` accepts, and the one that conda-forge has.
+const OLDEST_TRUNK: &str = "0.21.14";
 const BINARYEN_VERSION: &str = "132.0.0";
 const ESBUILD_VERSION: &str = "0.28.2";
 const SPLITTER_VERSION: &str = "0.2.4";
@@ -192,16 +194,17 @@ pub(crate) fn for_wasm_tests() -> TaskResult<PathBuf> {
 
 /// Installs Trunk and the WebAssembly tools that it needs. Returns a `PATH` that has them.
 pub(crate) fn for_development_build() -> TaskResult<OsString> {
-    path_with(&for_any_build()?)
+    // Compiling Trunk would double the time of the first build.
+    path_with(&[
+        for_wasm_tests()?,
+        install_pinned_or_older(&pinned::TRUNK, OLDEST_TRUNK)?,
+    ])
 }
 
-fn for_any_build() -> TaskResult<Vec<PathBuf>> {
-    Ok(vec![for_wasm_tests()?, install_pinned(&pinned::TRUNK)?])
-}
-
-/// Like [`for_development_build`], and also tries to install the minifiers and the splitter.
+/// Like [`for_development_build`], but always with the pinned Trunk, so that the result can be
+/// reproduced. Also tries to install the minifiers and the splitter.
 pub(crate) fn for_optimized_build() -> TaskResult<BuildTools> {
-    let mut folders = for_any_build()?;
+    let mut folders = vec![for_wasm_tests()?, install_pinned(&pinned::TRUNK)?];
 
     let wasm_opt_folder = minifier("binaryen", BINARYEN_VERSION, "wasm-opt");
     let esbuild_folder = esbuild();
@@ -216,4 +219,15 @@ pub(crate) fn for_optimized_build() -> TaskResult<BuildTools> {
         esbuild: esbuild_folder.is_some(),
         splitter: splitter_folder.is_some(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_project_accepts_the_oldest_trunk() {
+        let requirement = format!("trunk-version = \">={OLDEST_TRUNK},");
+        assert!(include_str!("../../../../../Trunk.toml").contains(&requirement));
+    }
 }
