@@ -157,6 +157,7 @@ fn build_book(served_book: &Path, url: &str) -> Option<PathBuf> {
         println!("\n{error}\nThe playground is at {url}, without the book.");
         return None;
     }
+    restore_book(&folder, served_book);
     println!("\nThe playground is at {url} and the book is at {url}book/");
     Some(folder)
 }
