@@ -53,6 +53,7 @@ mod rewind;
 #[cfg(target_arch = "wasm32")]
 mod routes;
 #[cfg(target_arch = "wasm32")]
+mod run_list;
 mod saved_runs;
 #[cfg(target_arch = "wasm32")]
 mod screen_readers;

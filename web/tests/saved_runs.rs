@@ -157,31 +157,6 @@ async fn a_deleted_branch_can_be_taken_back() {
 }
 
 #[wasm_bindgen_test]
-async fn full_storage_is_reported() {
-    let page = Page::open("#tab=explore").await;
-    page.eval("localStorage.setItem = () => { throw new Error('full') }; 0");
-    page.act("crash 2").await;
-    page.advance(SECOND_MS).await;
-    assert!(page.text(RUN_ALERT).contains("could not be saved"));
-    assert!(page.has_control("Save file"));
-}
-
-#[wasm_bindgen_test]
-async fn a_notice_is_in_reach_while_the_editor_covers_a_phone() {
-    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
-    page.eval("for (let count = 0; count < 20; count++) raftworks.open(`title \"Run ${count}\"`)");
-    page.advance(SECOND_MS).await;
-    page.kill_and_open("#tab=explore").await;
-
-    page.press("e").await;
-    page.fill("Scenario", "servers 7").await;
-    page.advance(SECOND_MS).await;
-    assert!(page.text(RUN_ALERT).starts_with("“Run 0”"));
-    page.click("Keep it").await;
-    assert!(page.text(RUN_ALERT).starts_with("“Run 1”"));
-}
-
-#[wasm_bindgen_test]
 async fn a_run_that_is_too_long_for_a_link_is_shared_as_a_file() {
     let page = Page::open("#tab=explore").await;
     page.api("pause()").await;

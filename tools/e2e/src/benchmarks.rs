@@ -40,6 +40,7 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     browser.wait_ready()?;
     bench_editor(&browser)?;
     bench_cluster_sizes(&browser, &server)?;
+    bench_saved_runs(&browser, &server)?;
 
     for (servers, until_us) in [(5, 2_000_000), (9, 20_000_000)] {
         browser.load(&server.url(EXPLORE))?;
@@ -78,12 +79,13 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     Ok(())
 }
 
-/// Runs only the benchmarks of the search and Undo.
+/// Runs only the benchmarks of the search, Undo and the saved runs.
 pub(crate) fn print_costs(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
-    bench_cluster_sizes(&browser, &server)
+    bench_cluster_sizes(&browser, &server)?;
+    bench_saved_runs(&browser, &server)
 }
 
 /// Returns the time to first contentful paint in milliseconds with a cold cache, as the median over
@@ -136,6 +138,22 @@ fn bench_cluster_sizes(browser: &Browser<'_>, server: &TestServer) -> TestResult
         }
     }
     Ok(())
+}
+
+/// Measures how long the lists of saved runs take to appear, and a change to be saved.
+fn bench_saved_runs(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    for runs in [10, 1_000] {
+        browser.load(&server.url(EXPLORE))?;
+        browser.wait_ready()?;
+
+        let script = include_str!("scripts/bench_saved_runs.js");
+        let times = browser.run_with(script, &json!([runs]))?;
+        for task in ["menu", "list", "save"] {
+            let time_ms = times[task].as_f64().ok_or("the task was not measured")?;
+            print_result(&format!("{task}, {runs} saved runs"), time_ms, "ms");
+        }
+    }
+    browser.run("localStorage.clear()").map(drop)
 }
 
 /// Measures the making of a GIF of a cluster that keeps losing its leader.

@@ -124,6 +124,21 @@ pub(crate) const VIEWS: &[PageView] = &[
         await until(() => document.querySelectorAll('[data-part=saved-run]').length === 3);"#,
     ),
     view(
+        "all-runs",
+        EXPLORE,
+        r#"
+        raftworks.act('crash 2');
+        raftworks.open('title "A scenario with a title that is far too long for one line on a phone"');
+        raftworks.open('title "Two partitions"\nservers 3');
+        raftworks.act('partition 1 | 2 3');
+        await there('[data-part=history]');
+        await until(() => document.querySelector('[data-menu=title]').innerText.includes('Two'));
+        await press('[data-menu=title] > summary');
+        await press('[data-command=all-runs]');
+        await press('[data-action=rename-run]');
+        await there('.run-list input');"#,
+    ),
+    view(
         "explore",
         EXPLORE,
         r"

@@ -67,6 +67,7 @@ pub(super) fn execute_command(
             tabs::disable_rule(player, rule);
             dispatcher.dispatch(UiChange::SwitchTab(Tab::BreakIt));
         }
+        UiCommand::Replay => player.update(Playback::replay),
         UiCommand::Restart { new_seed } => {
             player.restart(new_seed.then(platform::random_seed));
             learn::start_playback(player);

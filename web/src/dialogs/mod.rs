@@ -12,6 +12,7 @@ mod open_file;
 mod palette;
 mod recap;
 mod run_file;
+mod saved_runs;
 mod share;
 mod table_of_contents;
 
@@ -25,6 +26,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::t;
 pub(crate) use run_file::save_run_file;
+use saved_runs::SavedRuns;
 use table_of_contents::Contents;
 use yew::prelude::*;
 
@@ -90,6 +92,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Recordings) => {
             crate::recording::dialog::dialog(&open_recording, recording_error.as_deref())
         }
+        Some(Dialog::SavedRuns) => html! { <SavedRuns ..ui.clone() /> },
         Some(Dialog::Help) => help(ui),
         None => Html::default(),
     };
@@ -117,7 +120,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             <div class="dialog-body">{ body }</div>
             // The dialog covers the page, where these notices usually are.
             if shown.is_some() {
-                <Alerts player={player.clone()} save_file={|run| save_run_file(&run)} />
+                <Alerts ui={ui.clone()} save_file={|run| save_run_file(&run)} />
             }
         </dialog>
     }
@@ -125,7 +128,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
 
 fn is_small(dialog: Option<Dialog>, tab: Tab) -> bool {
     match dialog {
-        Some(Dialog::Recordings | Dialog::Caption) => true,
+        Some(Dialog::Recordings | Dialog::Caption | Dialog::SavedRuns) => true,
         Some(Dialog::Share) => tab == Tab::Build || tab.belongs_to(Tab::Labs),
         _ => false,
     }
@@ -165,6 +168,7 @@ fn title_of(dialog: Dialog, tab: Tab) -> &'static str {
         Dialog::Share if tab == Tab::Build => raftworks_stages::t!("share-code-title"),
         Dialog::Share if tab.belongs_to(Tab::Labs) => t!("share-lab-title"),
         Dialog::Share => t!("page-share-moment"),
+        Dialog::SavedRuns => t!("runs-title"),
         Dialog::Help => t!("help-title"),
         Dialog::Recordings => t!("command-open-recording"),
     }

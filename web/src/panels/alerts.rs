@@ -1,25 +1,27 @@
-//! The floating notices that name a run or a branch which is about to be lost, and offer to keep it.
+//! The floating notices that name a run or a branch which is not saved, and offer to keep it.
 
 use raftworks_view::app::branches::list::removal_notice;
+use raftworks_view::app::state::Dialog;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::saved_runs::{details, title};
+use super::saved_runs::{details, show_all_runs, title};
 use crate::components::icons::{Icon, icon};
-use crate::components::{text_button, use_player};
-use crate::player::{Alert, Loss, MAX_MEGABYTES, MAX_RUNS, Player, SavedRun};
+use crate::components::{UiContext, text_button, use_player};
+use crate::player::{Alert, Loss, MAX_MEGABYTES, NoRoom, Player, SavedRun};
 
 /// Properties of [`Alerts`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct AlertsProps {
-    pub(crate) player: Player,
+    pub(crate) ui: UiContext,
     /// Downloads a run as a file.
     pub(crate) save_file: Callback<SavedRun>,
 }
 
 /// The most recent notice about a run, and that about a branch. Each stays until it is answered.
 #[component]
-pub(crate) fn Alerts(AlertsProps { player, save_file }: &AlertsProps) -> Html {
+pub(crate) fn Alerts(AlertsProps { ui, save_file }: &AlertsProps) -> Html {
+    let player = &ui.player;
     let state = use_player(player, |player, _, _| {
         let branch = player.read(|playback| removal_notice(&playback.work.tree));
         (player.alert(), branch)
@@ -28,47 +30,57 @@ pub(crate) fn Alerts(AlertsProps { player, save_file }: &AlertsProps) -> Html {
 
     html! {
         <div class="status-bar alerts">
-            { run.as_ref().map(|alert| run_notice(player, alert, save_file)) }
+            { run.as_ref().map(|alert| run_notice(ui, alert, save_file)) }
             { branch.as_ref().map(|text| branch_notice(player, text)) }
         </div>
     }
 }
 
-fn run_notice(player: &Player, alert: &Alert, save_file: &Callback<SavedRun>) -> Html {
-    let run = match details(&alert.run) {
-        Some(details) => t!("runs-named", title = title(&alert.run), details),
-        None => title(&alert.run).to_owned(),
+/// Returns a click handler that passes the run of the alert with this `key` to `save_file`. It reads
+/// the alert again, because a run that cannot be saved keeps changing.
+pub(crate) fn file_of_alert(
+    player: &Player,
+    key: u64,
+    save_file: Callback<SavedRun>,
+) -> Callback<MouseEvent> {
+    let player = player.clone();
+    Callback::from(move |_| {
+        if let Some(run) = player.alerted_run(key) {
+            save_file.emit(run);
+        }
+    })
+}
+
+fn run_notice(ui: &UiContext, alert: &Alert, save_file: &Callback<SavedRun>) -> Html {
+    let player = &ui.player;
+    let header = &alert.run.header;
+    let run = match details(header) {
+        Some(details) => t!("runs-named", title = title(header), details),
+        None => title(header).to_owned(),
     };
+    // The details of an unsaved run change with each action, which would have the notice read again.
+    let name = t!("runs-quoted", text = title(header));
     let text = match alert.loss {
         Loss::Deleted => t!("runs-deleted", run),
-        Loss::Evicted => t!(
-            "runs-evicted",
-            run,
-            limit = MAX_RUNS,
-            megabytes = MAX_MEGABYTES
-        ),
-        Loss::Yielded => t!("runs-yielded", run),
-        Loss::NotSaved => t!("runs-not-saved", run),
+        Loss::Removed => t!("runs-removed", run),
+        Loss::NotSaved(NoRoom::Limit) => {
+            t!("runs-over-limit", run = name, megabytes = MAX_MEGABYTES)
+        }
+        Loss::NotSaved(NoRoom::Browser) => t!("runs-no-storage", run = name),
         Loss::Damaged => t!("runs-damaged", run),
     };
 
-    // The file reads the alert again, because a run that cannot be saved keeps changing.
-    let save = {
-        let (player, save_file) = (player.clone(), save_file.clone());
-        Callback::from(move |_| {
-            player.save();
-            if let Some(alert) = player.alert() {
-                save_file.emit(alert.run);
-            }
-        })
-    };
+    let save = file_of_alert(player, header.key, save_file.clone());
+    let shows_list = ui.state.dialog == Some(Dialog::SavedRuns);
     let buttons = html! {
         <>
-            if matches!(alert.loss, Loss::Deleted | Loss::Evicted) {
+            if matches!(alert.loss, Loss::Deleted | Loss::Removed) {
                 { text_button("", "keep-run", t!("runs-keep"), on_click(player, Player::keep_alerted_run)) }
-            }
-            if alert.loss != Loss::Deleted {
+            } else {
                 { text_button("", "save-run", t!("runs-save-file"), save) }
+            }
+            if matches!(alert.loss, Loss::NotSaved(_)) && !shows_list {
+                { text_button("", "show-runs", t!("runs-show"), show_all_runs(ui).reform(drop)) }
             }
         </>
     };

@@ -17,14 +17,14 @@ mod inspector;
 mod members;
 mod operations;
 mod properties;
-mod saved_runs;
+pub(crate) mod saved_runs;
 mod sequence;
 mod state;
 mod steps;
 mod upcoming;
 pub(crate) mod virtual_list;
 
-pub(crate) use alerts::Alerts;
+pub(crate) use alerts::{Alerts, file_of_alert};
 pub(crate) use branch_menu::BranchMenu;
 use events::EventList;
 pub(crate) use expectations::UnmetExpectations;

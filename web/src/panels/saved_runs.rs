@@ -1,58 +1,105 @@
-//! The list of saved runs in the title's menu, and the offer to continue the latest one.
+//! The latest saved runs in the title's menu, and the offer to continue the last one.
 
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::header::title_or_default;
 use raftworks_view::app::saved_runs;
+use raftworks_view::app::state::{Dialog, UiChange};
 use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::{group, on_choice};
-use crate::components::{text_button, use_player};
+use crate::components::{UiContext, text_button, use_player};
 use crate::platform::{self, label_id};
-use crate::player::{Playback, Player, SavedRun};
+use crate::player::{Header, Playback, Player, RunList};
 
-/// Interval at which the ages in the list are brought up to date.
+/// Number of runs in the title's menu.
+const MENU_RUNS: usize = 5;
+/// Interval at which the ages in a list are brought up to date.
 const AGE_INTERVAL_MS: u32 = 60_000;
 
-/// Properties of [`SavedRunList`] and [`LatestRun`].
-#[derive(Properties, PartialEq)]
-pub(crate) struct SavedRunsProps {
-    pub(crate) player: Player,
+/// The saved runs, as a list shows them.
+#[derive(PartialEq)]
+pub(crate) struct ListedRuns {
+    pub(crate) runs: RunList,
+    /// The key of the run that Explore shows.
+    pub(crate) open_key: Option<u64>,
+    /// The keys of the runs that wait for room.
+    pub(crate) unsaved: Vec<u64>,
 }
 
-/// The saved runs, the most recently changed first.
-#[component]
-pub(crate) fn SavedRunList(SavedRunsProps { player }: &SavedRunsProps) -> Html {
-    let state = use_player(player, |player, _, _| {
-        (ListIdentity(player.saved_runs()), player.saved_run_key())
+impl ListedRuns {
+    /// Returns the first `count` runs with their details, which differ among the runs of one name.
+    pub(crate) fn rows(&self, count: usize) -> Vec<(&Header, String)> {
+        let mut twins: BTreeMap<(&str, String), usize> = BTreeMap::new();
+        let mut rows = Vec::new();
+        for run in self.runs.iter().take(count) {
+            let mut details = details(run).unwrap_or_default();
+            let number = twins.entry((title(run), details.clone())).or_default();
+            *number += 1;
+            if *number > 1 {
+                details = t!("runs-twin", details, number = *number);
+            }
+            rows.push((&**run, details));
+        }
+        rows
+    }
+}
+
+/// Returns the saved runs, and renders the component again as they change or age.
+#[hook]
+pub(crate) fn use_listed_runs(player: &Player) -> Rc<ListedRuns> {
+    let listed = use_player(player, |player, _, _| {
+        let unsaved = player.unsaved_runs();
+        ListedRuns {
+            runs: player.saved_runs(),
+            open_key: player.open_run_key(),
+            unsaved: unsaved.iter().map(|alert| alert.run.header.key).collect(),
+        }
     });
     use_effect_with(player.clone(), Player::refresh_saved_runs);
+
     let update = use_force_update();
     use_effect(move || {
         let timer = platform::Timeout::new(AGE_INTERVAL_MS, move || update.force_update());
         move || drop(timer)
     });
+    listed
+}
 
-    let (ListIdentity(runs), open_key) = &*state;
-    if runs.is_empty() {
+/// The most recently changed runs, and the item that opens them all.
+#[component]
+pub(crate) fn SavedRunList(ui: &UiContext) -> Html {
+    let listed = use_listed_runs(&ui.player);
+    let count = listed.runs.len() + listed.unsaved.len();
+    if count == 0 {
         return html! { <div hidden=true /> };
     }
-    let rows = runs
+
+    let rows = listed.rows(MENU_RUNS);
+    let rows = rows
         .iter()
-        .map(|run| row(player, run, run.key == *open_key));
-    group("saved-runs", t!("runs-title"), rows.collect())
+        .map(|(run, details)| row(&ui.player, run, details, Some(run.key) == listed.open_key));
+    let show_all = on_choice(show_all_runs(ui));
+    let items = html! {
+        <>
+            <>{ for rows }</>
+            { text_button("", "all-runs", &t!("runs-all", count), show_all) }
+        </>
+    };
+    group("saved-runs", t!("runs-title"), items)
 }
 
-/// A list that is compared by its address, because its runs can take a megabyte.
-struct ListIdentity(std::rc::Rc<[SavedRun]>);
-
-impl PartialEq for ListIdentity {
-    fn eq(&self, other: &ListIdentity) -> bool {
-        std::rc::Rc::ptr_eq(&self.0, &other.0)
-    }
+/// Returns the callback that opens the dialog with all runs.
+pub(super) fn show_all_runs(ui: &UiContext) -> Callback<()> {
+    ui.run
+        .reform(|()| UiCommand::Ui(UiChange::OpenDialog(Dialog::SavedRuns)))
 }
 
-fn row(player: &Player, run: &SavedRun, is_open: bool) -> Html {
+fn row(player: &Player, run: &Header, details: &str, is_open: bool) -> Html {
     let key = run.key;
     let open = {
         let player = player.clone();
@@ -67,7 +114,7 @@ fn row(player: &Player, run: &SavedRun, is_open: bool) -> Html {
         <div key={key} class="saved-run" data-part="saved-run">
             <button type="button" aria-current={is_open.then_some("true")} onclick={open}>
                 <b>{ title(run) }</b>
-                <small>{ details(run) }</small>
+                <small>{ details }</small>
             </button>
             if is_open {
                 <small>{ t!("runs-open-now") }</small>
@@ -85,9 +132,15 @@ fn row(player: &Player, run: &SavedRun, is_open: bool) -> Html {
     }
 }
 
+/// Properties of [`LatestRun`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct LatestRunProps {
+    pub(crate) player: Player,
+}
+
 /// One line that leads from a fresh cluster to the user's latest run.
 #[component]
-pub(crate) fn LatestRun(SavedRunsProps { player }: &SavedRunsProps) -> Html {
+pub(crate) fn LatestRun(LatestRunProps { player }: &LatestRunProps) -> Html {
     let latest = use_player(player, |player, _, _| {
         if !player.read(Playback::is_fresh) {
             return None;
@@ -105,15 +158,19 @@ pub(crate) fn LatestRun(SavedRunsProps { player }: &SavedRunsProps) -> Html {
     html! { <div class="latest-run">{ button }</div> }
 }
 
-pub(super) fn title(run: &SavedRun) -> &str {
+/// Returns the run's name in the list.
+pub(crate) fn title(run: &Header) -> &str {
+    if !run.name.is_empty() {
+        return &run.name;
+    }
     if run.changed_ms == 0 && run.title.is_empty() {
         return t!("runs-unreadable");
     }
     title_or_default(&run.title)
 }
 
-/// Returns the run's age and its last action, if its header has them.
-pub(super) fn details(run: &SavedRun) -> Option<String> {
+/// Returns the run's age and its summary, if its header has them.
+pub(crate) fn details(run: &Header) -> Option<String> {
     let age_ms = platform::date_ms().saturating_sub(run.changed_ms);
-    (run.changed_ms > 0).then(|| saved_runs::details(age_ms, &run.last_action))
+    (run.changed_ms > 0).then(|| saved_runs::details(age_ms, run.winning_moves, &run.summary))
 }

@@ -44,8 +44,7 @@ pub use media_queries::{has_coarse_pointer, prefers_reduced_motion};
 pub use observers::{SizeWatcher, VisibilityWatcher, on_render};
 pub use pictures::{Raster, copy_picture, svg_to_png, svg_url};
 pub use storage::{
-    BrowserStorage, CHAPTER_KEY, Storage, finished_key, load, on_storage_full, remove, store,
-    try_store,
+    BrowserStorage, CHAPTER_KEY, Storage, finished_key, load, remove, store, try_store,
 };
 pub use url::{
     fragment, history_state, import_url, navigate, open_tab, playground_url, query, reload,

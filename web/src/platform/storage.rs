@@ -1,19 +1,9 @@
 //! Access to `localStorage` and `sessionStorage`.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use super::window;
 
 /// Local storage key for the chapter that the user has reached.
 pub const CHAPTER_KEY: &str = "raftworks-chapter";
-
-/// Frees space until the given write succeeds, and returns whether it did.
-type MakeRoom = Rc<dyn Fn(&dyn Fn() -> bool) -> bool>;
-
-thread_local! {
-    static MAKE_ROOM: RefCell<Option<MakeRoom>> = const { RefCell::new(None) };
-}
 
 /// A key-value storage.
 pub trait Storage {
@@ -82,20 +72,9 @@ pub fn store(key: &str, value: &str) {
     BrowserStorage::Local.set(key, value);
 }
 
-/// Writes a value to local storage, for which saved runs make room if they must. Returns `false` if
-/// the storage is still full, or is disabled.
+/// Writes a value to local storage. Returns `false` if the storage is full or disabled.
 pub fn try_store(key: &str, value: &str) -> bool {
-    let write = || BrowserStorage::Local.set(key, value);
-    if write() {
-        return true;
-    }
-    let make_room = MAKE_ROOM.with_borrow(Clone::clone);
-    make_room.is_some_and(|make_room| make_room(&write))
-}
-
-/// Sets the function that [`try_store`] calls when local storage is full.
-pub fn on_storage_full(make_room: MakeRoom) {
-    MAKE_ROOM.set(Some(make_room));
+    BrowserStorage::Local.set(key, value)
 }
 
 /// Removes a value from local storage.

@@ -35,7 +35,9 @@ use raftworks_view::sequence::Framing;
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
-pub use saved_runs::{Alert, Loss, MAX_MEGABYTES, MAX_RUNS, SavedRun};
+pub use saved_runs::{
+    Alert, Header, Loss, MAX_MEGABYTES, MAX_NAME_CHARS, NoRoom, RunList, SavedRun,
+};
 use subscribers::Change;
 pub use subscribers::{Subscription, UpdateRate};
 

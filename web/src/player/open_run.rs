@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{ParseError, Run, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::app::embedding::EmbedControls;
@@ -12,6 +13,7 @@ use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
 use raftworks_view::app::state::Tab;
 use raftworks_view::app::{sandbox, share_link};
+use raftworks_view::editor::version::is_new_version;
 use raftworks_view::scenarios;
 
 use super::{Origin, Playback, Player, Position};
@@ -49,6 +51,33 @@ impl Player {
         self.open_with_text(scenario, text.to_owned());
         self.update(|playback| playback.work.is_own_text = true);
         Ok(())
+    }
+
+    /// Like [`Player::open_text`], for the editor's `text`, which began as the run on screen. If that
+    /// is saved and has nothing that the text lacks, it is edited in place.
+    pub fn open_edited_text(&self, text: &str) -> Result<(), ParseError> {
+        let scenario = Scenario::parse(text)?;
+        if !self.is_new_version(text) {
+            return self.open_text(text);
+        }
+
+        self.suspend_replay();
+        self.update(|playback| {
+            playback.replace_in_place(unplayed(scenario, ScenarioSource::Text(text.to_owned())));
+            playback.work.is_own_text = true;
+        });
+        Ok(())
+    }
+
+    fn is_new_version(&self, text: &str) -> bool {
+        let document = self.read(Playback::document);
+        // Moves in someone else's challenge are an attempt, which may be the best win.
+        let is_attempt = self.is_challenge() && !document.work.is_own_text;
+        self.0.tabs.borrow().shows_explore()
+            && document.has_work_besides_draft()
+            && document.work.tree.branches().count() == 1
+            && !is_attempt
+            && is_new_version(&self.run_text(), text)
     }
 
     /// Opens the cluster of the first screen, in the current tab.
@@ -225,6 +254,11 @@ impl Player {
     /// Returns the source text of the current scenario.
     pub fn scenario_text(&self) -> String {
         self.read(|playback| playback.work.source.text().to_owned())
+    }
+
+    /// Returns the current run as a scenario: its text, followed by the user's actions.
+    pub fn run_text(&self) -> String {
+        self.read(|playback| as_scenario(playback.work.source.text(), playback.run()))
     }
 
     /// Returns a share link that reproduces the current run and position. For a recording, Labs

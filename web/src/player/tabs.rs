@@ -8,6 +8,7 @@ use std::rc::Rc;
 use raftworks_view::app::state::{HEADER_TABS, Tab};
 use raftworks_view::recording::RecordedRun;
 
+use super::saved_runs::Entry;
 use super::{LiveCluster, Playback, Player};
 
 /// The playbacks of all tabs.
@@ -54,16 +55,22 @@ impl Tabs {
         &self.own[index_of(tab)]
     }
 
-    /// Returns whether any tab has the saved run with this key, or returns to it with Undo or Redo.
-    pub(super) fn holds(&self, key: u64) -> bool {
+    /// Returns whether any tab has a run whose entry satisfies `is_wanted`, or returns to one with
+    /// Undo or Redo.
+    pub(super) fn holds(&self, is_wanted: &dyn Fn(&Entry) -> bool) -> bool {
         self.own.iter().any(|playback| {
             let mut replaced = playback
                 .replaced
                 .earlier
                 .iter()
                 .chain(&playback.replaced.later);
-            playback.entry.key == key || replaced.any(|other| other.run.entry.key == key)
+            is_wanted(&playback.entry) || replaced.any(|other| is_wanted(&other.run.entry))
         })
+    }
+
+    /// Returns whether Explore's own run is on screen.
+    pub(super) fn shows_explore(&self) -> bool {
+        self.tab == Tab::Explore && self.recording.is_none() && self.live.is_none()
     }
 
     pub(super) fn current(&self) -> &Playback {

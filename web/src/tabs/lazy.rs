@@ -78,9 +78,9 @@ pub(crate) struct Panels {
     pub(crate) open_in_explore: fn(&Player),
     /// Explore needs no further download to keep its runs.
     pub(crate) saving: Saving,
-    /// Renders the list of saved runs.
+    /// Renders the latest saved runs.
     pub(crate) saved_runs: fn(&UiContext) -> Html,
-    /// Renders the notice about a run or a branch that is about to be lost, if there is one.
+    /// Renders the notice about a run or a branch that is not saved, if there is one.
     pub(crate) alerts: fn(&UiContext) -> Html,
 }
 
@@ -95,8 +95,8 @@ split_point!(
         saving: Saving {
             keep_runs: Player::keep_runs_in_browser
         },
-        saved_runs: |ui| html! { <panels::SavedRunList player={ui.player.clone()} /> },
-        alerts: |ui| html! { <panels::Alerts player={ui.player.clone()} save_file={run_file_saver(ui)} /> },
+        saved_runs: |ui| html! { <panels::SavedRunList ..ui.clone() /> },
+        alerts: |ui| html! { <panels::Alerts ui={ui.clone()} save_file={run_file_saver(ui)} /> },
     }
 );
 

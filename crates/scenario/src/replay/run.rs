@@ -80,14 +80,7 @@ impl Run {
     /// start.
     ///
     /// An action is dropped unless its index is greater than those of all preceding actions.
-    pub fn replay(scenario: Arc<Scenario>, seed: u64, mut actions: Vec<RunAction>) -> Run {
-        let mut next = 0;
-        actions.retain(|action| {
-            let in_order = action.number >= next;
-            next = next.max(action.number.saturating_add(1));
-            in_order
-        });
-
+    pub fn replay(scenario: Arc<Scenario>, seed: u64, actions: Vec<RunAction>) -> Run {
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         world.record_downtime();
 
@@ -95,7 +88,7 @@ impl Run {
             captions: scenario.captions.clone(),
             scenario,
             seed,
-            actions,
+            actions: in_order(actions),
             checkpoints: Checkpoints::new(&world),
             world,
             latest: None,
@@ -114,6 +107,29 @@ impl Run {
     #[must_use]
     pub fn fork(&self) -> Run {
         self.clone()
+    }
+
+    /// Returns a run that performs `actions` instead, as in [`Run::replay`]. It shares this run's
+    /// events up to the first action that differs, but at most `max_events` of them, and its
+    /// playhead follows the last of those.
+    #[must_use]
+    pub fn fork_with_actions(&self, actions: Vec<RunAction>, max_events: u64) -> Run {
+        let actions = in_order(actions);
+        let pairs = actions.iter().zip(&self.actions);
+        let shared = pairs.take_while(|(action, own)| action == own).count();
+
+        let mut moment = max_events.min(self.frontier);
+        for list in [&actions, &self.actions] {
+            if let Some(differing) = list.get(shared) {
+                moment = moment.min(differing.number);
+            }
+        }
+
+        let mut run = self.fork();
+        run.seek(moment);
+        run.truncate_at_playhead();
+        run.actions = actions;
+        run
     }
 
     /// Enables the [`EventIndex`] and the [`Journal`]. Call this before
@@ -479,6 +495,17 @@ impl Run {
             });
         }
     }
+}
+
+/// Drops each action whose index is not greater than those of all preceding actions.
+fn in_order(mut actions: Vec<RunAction>) -> Vec<RunAction> {
+    let mut next = 0;
+    actions.retain(|action| {
+        let is_in_order = action.number >= next;
+        next = next.max(action.number.saturating_add(1));
+        is_in_order
+    });
+    actions
 }
 
 /// A cursor for replaying the simulated part of a run without moving its playhead.

@@ -431,6 +431,7 @@ branch-play-title = Switch to this branch at the current time
 branch-delete-title = Delete this branch
 branch-menu = Branch: { $name }
 branch-forked = branched from “{ $name }” at { $time }
+branch-new-run = A run holds { $limit } branches, so this one continues as a new run. Undo returns to the others.
 branch-without = without { $action }
 
 ## Saved runs

@@ -1,8 +1,28 @@
-### The list of saved runs, and the notices about a run or a branch that is about to be lost.
+### The list of saved runs, and the notices about a run or a branch that is not among them.
 
 runs-title = Your runs
 runs-open-now = open
 runs-delete = Delete “{ $title }”
+runs-all = All your runs ({ $count })
+runs-show = Show your runs
+runs-none = You have no saved runs. Explore saves a run once you change it.
+runs-usage = Your runs take { $used } kB of { $megabytes } MB in this browser. Only you delete them, except that a challenge keeps just your latest attempt and your best win.
+runs-size = { $details } · { $size } kB
+runs-twin = { $details } · no. { $number }
+runs-rename = Rename
+runs-name = Name
+runs-save-name = Save name
+runs-cancel = Cancel
+runs-delete-short = Delete
+runs-rename-failed = The name was not saved, because the browser’s storage is full or blocked.
+runs-waiting = Not saved
+runs-quoted = “{ $text }”
+runs-last-action = last: { $action }
+runs-solved =
+    { $count ->
+        [one] solved in 1 move
+       *[other] solved in { $count } moves
+    }
 runs-unreadable = Unreadable run
 runs-continue = Continue “{ $title }”
 runs-just-now = just now
@@ -23,13 +43,12 @@ runs-days-ago =
     }
 runs-named = “{ $title }” ({ $details })
 runs-deleted = { $run } was deleted.
-runs-evicted = { $run } was removed from your runs, which hold { $limit } runs and { $megabytes } MB.
-runs-yielded = { $run } was removed from your runs to make room for your code.
-runs-not-saved = { $run } could not be saved. The browser’s storage is full or blocked, or the run is too large.
+runs-removed = { $run } is no longer among your runs.
+runs-over-limit = { $run } is not saved, because your runs would take more than { $megabytes } MB. Save it as a file, or delete other runs to make room.
+runs-no-storage = { $run } is not saved, because the browser’s storage is full or blocked. Save it as a file, or delete other runs to make room.
 runs-damaged = { $run } cannot be opened. It is damaged, or a later version of Raftworks saved it.
 runs-draft-file = { $title } (draft)
 runs-share-file = Share it as a file instead. To open the file, drop it on the playground.
 runs-keep = Keep it
 runs-save-file = Save file
 branch-deleted = The branch “{ $name }” was deleted.
-branch-evicted = The branch “{ $name }” was removed, because a run holds { $limit } branches.

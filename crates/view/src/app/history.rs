@@ -20,6 +20,8 @@ pub enum HistoryStep {
     Restart,
     /// A scenario or link replaced the run.
     Open,
+    /// The editor replaced the run with a new version of it.
+    Edit,
 }
 
 impl HistoryStep {
@@ -30,8 +32,9 @@ impl HistoryStep {
             HistoryStep::Caption => t!("history-caption"),
             HistoryStep::NewCluster => t!("command-new-cluster"),
             HistoryStep::OpenInExplore => t!("command-open-in-explore"),
-            HistoryStep::Restart => t!("command-again"),
+            HistoryStep::Restart => t!("player-start-over"),
             HistoryStep::Open => t!("history-open"),
+            HistoryStep::Edit => t!("command-edit"),
         };
         name.to_owned()
     }

@@ -1,17 +1,121 @@
 //! The words for a saved run, in the list and in notices.
 
-use crate::t;
+use raftworks_scenario::{Directive, RunAction, Scenario, ScenarioStep, Schedule};
+use raftworks_sim::{Action, Time};
+
+use super::document::RunDocument;
+use super::history::actions_label;
+use crate::markup::shorten;
+use crate::{i18n, t};
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 const DAY_MS: u64 = 24 * HOUR_MS;
 
-/// Returns how long ago a run was changed, and its last action if it has one.
-pub fn details(age_ms: u64, last_action: &str) -> String {
-    if last_action.is_empty() {
-        return age(age_ms);
+/// Number of faults that a summary names, apart from the last command.
+const FIRST_FAULTS: usize = 2;
+/// Maximum length of a step or a caption in a summary.
+const MAX_QUOTED_CHARS: usize = 48;
+
+/// Returns the words that tell a run from others of its name: the user's first faults and last
+/// command, or else the scenario's first faults, and then the first caption.
+pub fn summary(document: &RunDocument, scenario: &Scenario) -> String {
+    let mut parts = command_summary(document);
+    if parts.is_empty() && document.work.is_own_text {
+        parts = scenario_summary(scenario);
     }
-    format!("{} · {last_action}", age(age_ms))
+
+    let captions = document.branch.captions.as_ref();
+    if let Some(caption) = captions.unwrap_or(&scenario.captions).first() {
+        let text = shorten(&caption.text.replace('\n', " "), MAX_QUOTED_CHARS);
+        parts.push(t!("runs-quoted", text));
+    }
+    if document.work.draft.is_some() {
+        parts.push(t!("runs-draft").to_owned());
+    }
+    parts.join(" · ")
+}
+
+/// Returns how long ago a run was changed, whether it has solved a challenge, and its summary.
+pub fn details(age_ms: u64, winning_moves: Option<u32>, summary: &str) -> String {
+    let mut parts = vec![age(age_ms)];
+    if let Some(count) = winning_moves {
+        parts.push(t!("runs-solved", count));
+    }
+    if !summary.is_empty() {
+        parts.push(summary.to_owned());
+    }
+    parts.join(" · ")
+}
+
+fn command_summary(document: &RunDocument) -> Vec<String> {
+    let actions = &document.branch.actions;
+    let last = document.work.last_command(actions);
+    let mut rest = &actions[..actions.len() - last.len()];
+
+    let mut parts = Vec::new();
+    let mut has_gap = false;
+    while !rest.is_empty() && parts.len() < FIRST_FAULTS {
+        let command = document.work.first_command(rest);
+        rest = &rest[command.len()..];
+        if command.iter().any(|done| is_fault(&done.action)) {
+            parts.extend(command_label(command));
+        } else {
+            has_gap = true;
+        }
+    }
+
+    if let Some(action) = command_label(last) {
+        let follows_gap = has_gap || !rest.is_empty();
+        parts.push(if follows_gap {
+            t!("runs-last-action", action)
+        } else {
+            action
+        });
+    }
+    parts
+}
+
+fn command_label(command: &[RunAction]) -> Option<String> {
+    let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
+    Some(timed_label(&actions, command.first()?.time))
+}
+
+fn scenario_summary(scenario: &Scenario) -> Vec<String> {
+    let mut parts = vec![t!("player-servers", count = scenario.cluster.servers)];
+    parts.extend(
+        scenario
+            .steps
+            .iter()
+            .filter_map(fault_label)
+            .take(FIRST_FAULTS),
+    );
+    parts
+}
+
+/// Describes a step that is a fault: a saved action as the user knows it, any other as it is written.
+fn fault_label(step: &ScenarioStep) -> Option<String> {
+    let (Directive::Act(action) | Directive::Invite(action)) = &step.directive else {
+        return None;
+    };
+    if !is_fault(action) {
+        return None;
+    }
+    Some(match step.when {
+        Schedule::Saved { time, .. } => timed_label(std::slice::from_ref(action), time),
+        _ => shorten(&step.to_string(), MAX_QUOTED_CHARS),
+    })
+}
+
+fn timed_label(actions: &[Action], time: Time) -> String {
+    let action = actions_label(actions);
+    t!("runs-action", action, time = i18n::time(time.0))
+}
+
+/// Returns whether `action` is done to the servers or the network, rather than to a client or the
+/// script.
+fn is_fault(action: &Action) -> bool {
+    !action.is_request() && *action != Action::TakeOver
 }
 
 fn age(age_ms: u64) -> String {
@@ -36,8 +140,8 @@ mod tests {
             (DAY_MS - 1, "23 hours ago"),
             (40 * DAY_MS, "40 days ago"),
         ] {
-            assert_eq!(details(age_ms, "").replace('\u{a0}', " "), text);
+            assert_eq!(details(age_ms, None, "").replace('\u{a0}', " "), text);
         }
-        assert_eq!(details(0, "Heal"), "just now · Heal");
+        assert_eq!(details(0, None, "Heal"), "just now · Heal");
     }
 }

@@ -175,6 +175,8 @@ pub enum Dialog {
     Help,
     /// The file picker and the examples for recordings.
     Recordings,
+    /// The list of all saved runs.
+    SavedRuns,
 }
 
 /// The parameters of one lab, or of the *Build* tab. They are opaque to this crate, which only puts

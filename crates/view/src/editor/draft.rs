@@ -23,6 +23,8 @@ pub struct Edits {
     pub original: String,
     /// The text with the edits.
     pub edited: String,
+    /// Whether the edited text began as a file, and so is no version of the run's.
+    pub is_from_file: bool,
 }
 
 /// The editor's text, from opening the dialog to closing it.
@@ -42,19 +44,21 @@ impl EditSession {
             edits: Edits {
                 original: run_text.clone(),
                 edited: run_text.clone(),
+                is_from_file: false,
             },
             run_text,
             saved: None,
         };
-        let Some(Edits { original, edited }) = draft else {
+        let Some(draft) = draft else {
             return session;
         };
 
-        let original = with_line_feeds(&original);
-        if edited == original || edited == session.run_text {
+        let original = with_line_feeds(&draft.original);
+        if draft.edited == original || draft.edited == session.run_text {
             return session;
         }
-        session.edits.edited = edited;
+        session.edits.edited = draft.edited;
+        session.edits.is_from_file = draft.is_from_file;
         match added_actions(&original, &session.run_text) {
             Some(actions) => append(&mut session.edits.edited, actions),
             None => session.edits.original = original,
@@ -85,14 +89,21 @@ impl EditSession {
     /// Records that the editor now holds `text`.
     pub fn edit(&mut self, text: String) {
         if text == self.run_text {
-            self.start_over();
+            self.edits.original.clone_from(&self.run_text);
+            self.edits.is_from_file = false;
         }
         self.edits.edited = text;
     }
 
-    /// Makes the edits count as made for the run as it is now.
-    pub fn start_over(&mut self) {
+    /// Records that the next edit replaces the text with that of a file.
+    pub fn open_file(&mut self) {
         self.edits.original.clone_from(&self.run_text);
+        self.edits.is_from_file = true;
+    }
+
+    /// Returns whether the editor's text began as a file.
+    pub fn is_from_file(&self) -> bool {
+        self.edits.is_from_file
     }
 
     /// Records that a file holds the editor's text.

@@ -6,10 +6,12 @@
 //! - `draft`: the text that the editor opens with.
 //! - `file`: the name of a saved file.
 //! - `labels`: status messages and help text.
+//! - `version`: whether an edited text is a new version of its run, or another piece of work.
 
 pub mod draft;
 pub mod file;
 pub mod labels;
+pub mod version;
 
 use std::ops::Range;
 

@@ -20,7 +20,12 @@ pub(super) const TESTS: &[BrowserTest] = &[
     ),
     test("a_run_that_crashes_the_page_can_be_deleted", EXPLORE, crash),
     test(
-        "saved_runs_make_room_for_the_code_in_build",
+        "a_run_that_another_window_shows_stays_deleted",
+        EXPLORE,
+        deleted_elsewhere,
+    ),
+    test(
+        "the_code_in_build_waits_until_the_user_deletes_a_run",
         EXPLORE,
         make_room,
     ),
@@ -95,6 +100,22 @@ fn crash(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )
 }
 
+fn deleted_elsewhere(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    act_and_save(browser, "crash 1")?;
+    browser.open_window(&server.url(EXPLORE), || {
+        browser.wait_for("[data-command=continue-run]")?;
+        browser.click("[data-menu=title] > summary")?;
+        browser.click("[data-action=delete-run]")?;
+        browser.wait_for("[data-part=run-alert]")
+    })?;
+
+    browser.wait_for("[data-command=keep-run]")?;
+    let count = format!("return {RUNS}.length");
+    check_eq("runs after the deletion", browser.run(&count)?, 0.into())?;
+    browser.click("[data-command=keep-run]")?;
+    check_eq("runs after Keep it", browser.run(&count)?, 1.into())
+}
+
 fn make_room(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("raftworks.open(`title \"Long\"\\n# ${'x'.repeat(30000)}`)")?;
     act_and_save(browser, "crash 1")?;
@@ -111,9 +132,14 @@ fn make_room(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     browser.run(&format!("{code}.focus()"))?;
     browser.type_text("//mine")?;
-    let is_saved = "return localStorage['raftworks-build-file']?.includes('//mine')";
-    browser.wait("the code to be saved", is_saved)?;
-    browser.wait_for("[data-part=run-alert] [data-command=save-run]")?;
-    let alert = browser.text("[data-part=run-alert]")?;
-    check("the alert names the run", alert.contains("“Long”"))
+    browser.wait_for("[data-command=show-runs]")?;
+    let is_saved = "return !!localStorage['raftworks-build-file']?.includes('//mine')";
+    check("the code waits", browser.run(is_saved)? == false)?;
+    let count = format!("return {RUNS}.length");
+    check_eq("saved runs", browser.run(&count)?, 1.into())?;
+
+    browser.click("[data-command=show-runs]")?;
+    browser.wait_for("[data-action=delete-listed-run]")?;
+    browser.click("[data-action=delete-listed-run]")?;
+    browser.wait("the code to be saved", is_saved).map(drop)
 }

@@ -41,7 +41,7 @@ pub(super) fn use_shows_saved_runs(ui: &UiContext) -> bool {
         platform::capture_events("toggle", move |_| {
             if platform::query_selector(".explore [data-menu=title][open]").is_some() {
                 player.refresh_saved_runs();
-                set_opened.set(Player::has_saved_runs());
+                set_opened.set(Player::has_saved_runs() || player.has_unsaved_runs());
             }
         });
     });

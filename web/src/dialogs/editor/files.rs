@@ -132,7 +132,7 @@ async fn open(state: EditorState, file: File) {
 
 fn show(state: &EditorState, file: &OpenedFile) {
     state.waiting_file.set(None);
-    state.session.borrow_mut().start_over();
+    state.session.borrow_mut().open_file();
     state.replace_all(&file.text);
     state.session.borrow_mut().mark_saved();
 }

@@ -10,7 +10,6 @@ mod state;
 
 use std::rc::Rc;
 
-use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{Scenario, format};
 use raftworks_view::editor::{EditorView, completions, editor, labels};
 use raftworks_view::t;
@@ -40,8 +39,7 @@ pub(crate) struct EditorProps {
 
 /// Returns the current run as a scenario: its text, followed by the user's actions.
 pub(super) fn run_text(player: &Player) -> String {
-    let source = player.scenario_text();
-    player.with(|run, _| as_scenario(&source, run))
+    player.run_text()
 }
 
 /// The scenario editor component.
@@ -108,7 +106,11 @@ fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
         // The draft belongs to the run that is about to be replaced, so it is cleared first.
         let opened = Scenario::parse(&text).and_then(|_| {
             player.set_draft(None);
-            player.open_text(&text)
+            if state.session.borrow().is_from_file() {
+                player.open_text(&text)
+            } else {
+                player.open_edited_text(&text)
+            }
         });
 
         match opened {

@@ -41,10 +41,14 @@ impl Playback {
             return;
         }
 
-        self.fork_if_in_past(&actions_label(&actions), self.pacer.now());
+        // A notice about an earlier action would seem to concern this one.
+        self.notice = None;
+        let before = self.run.moment();
+        if self.is_in_past() {
+            self.fork(&actions_label(&actions), (self.pacer.now(), before));
+        }
         self.clear_redo();
 
-        let before = self.run.moment();
         let mut has_effect = false;
         for action in actions {
             if self.takes_over(&action) {
@@ -54,14 +58,14 @@ impl Playback {
             has_effect |= self.last_skip_reason().is_none();
         }
 
-        // Replace or clear the notice: one about an earlier action would seem to concern this one.
-        self.notice = match self.last_skip_reason() {
-            Some(reason) if !has_effect => Some(Notice {
+        if let Some(reason) = self.last_skip_reason()
+            && !has_effect
+        {
+            self.notice = Some(Notice {
                 text: reason.to_string(),
                 expiry_ms: Some(self.pacer.screen_ms() + SKIP_NOTICE_MS),
-            }),
-            _ => None,
-        };
+            });
+        }
 
         // During a partition, the user's pending request must not be retried on the other side.
         if let Some(action) = confine_user(self.run.world()) {

@@ -1,16 +1,18 @@
 //! Manages a run's alternative histories, called *branches*. If the user rewinds the run and then
 //! changes something, such as crashing a server, a new branch starts. The old branch keeps the
-//! original events.
+//! original events, and the captions that describe them.
 
 use std::rc::Rc;
 
 use raftworks_scenario::RunAction;
 use raftworks_sim::Time;
+use raftworks_view::app::branches::{BranchTree, MAX_BRANCHES};
 use raftworks_view::app::document::Bookmark;
-use raftworks_view::app::history::actions_label;
-use raftworks_view::markup;
+use raftworks_view::app::history::{HistoryStep, actions_label};
+use raftworks_view::{markup, t};
 
 use super::{Playback, Position};
+use crate::player::saved_runs::Entry;
 
 /// Maximum length of a branch name, in characters.
 const MAX_NAME_CHARS: usize = 40;
@@ -23,6 +25,7 @@ impl Playback {
             self.restore_later(Bookmark {
                 position: Position::at(here.position.time),
                 provenance: None,
+                winning_moves: None,
                 ..here
             });
             self.restore_if_short();
@@ -39,15 +42,37 @@ impl Playback {
         true
     }
 
-    /// Forks a new branch at `time` if the run has events or actions after the playhead.
-    pub(super) fn fork_if_in_past(&mut self, name: &str, time: Time) {
+    /// Returns whether the run has events, actions or captions after the playhead.
+    pub(super) fn is_in_past(&self) -> bool {
         let end = self.played.max(self.run.frontier());
-        if self.run.moment() < end.max(self.end_of_actions()) {
+        self.run.moment() < end.max(self.end_of_actions())
+            || self.has_caption_after((self.pacer.now(), self.run.moment()))
+    }
+
+    /// Starts a branch that leaves the current one at `position`, which is a time and a moment. The
+    /// caller then changes the actions from there on.
+    pub(super) fn fork(&mut self, name: &str, position: (Time, u64)) {
+        let (time, moment) = position;
+        if self.work.tree.is_full() {
+            self.continue_as_new_run(moment);
+        } else {
             let name = markup::shorten(name, MAX_NAME_CHARS);
             let parent = Rc::new(self.branch_state_with_run());
             self.work.tree.fork(name, time, parent);
-            self.next_generation();
         }
+        self.drop_captions_after(position);
+        self.next_generation();
+    }
+
+    /// Leaves the branches behind as a run of their own, to which Undo returns after the actions from
+    /// `moment` on.
+    fn continue_as_new_run(&mut self, moment: u64) {
+        self.put_away(HistoryStep::Open);
+        self.entry = Entry::new();
+        self.work.tree = BranchTree::default();
+        self.work.inherited = self.run.actions().to_vec();
+        self.work.inherited.retain(|action| action.number < moment);
+        self.notify(t!("branch-new-run", limit = MAX_BRANCHES));
     }
 
     /// Returns the moment just after the last action.
@@ -60,14 +85,13 @@ impl Playback {
 /// Returns the name of a branch that begins with `command`.
 pub(super) fn name_of(command: &[RunAction]) -> String {
     let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
-    markup::shorten(&actions_label(&actions), MAX_NAME_CHARS)
+    actions_label(&actions)
 }
 
 #[cfg(test)]
 pub(in crate::player) mod tests {
     use raftworks_scenario::parse_action;
     use raftworks_view::app::branches::list::branches;
-    use raftworks_view::t;
 
     use super::*;
     use crate::player::Player;

@@ -1,5 +1,6 @@
 //! Changes the user's captions. They are not events, so the run is neither forked nor replayed.
 
+use raftworks_sim::Time;
 use raftworks_view::app::document::CaptionEdit;
 use raftworks_view::app::share_link;
 use raftworks_view::timeline::first_caption;
@@ -23,6 +24,20 @@ impl Playback {
         let mut run = self.run.fork();
         first.seek(&mut run);
         share_link::encode_run(&run, &self.work.source, first.time.0)
+    }
+
+    pub(super) fn has_caption_after(&self, position: (Time, u64)) -> bool {
+        let last = self.run.captions().last();
+        last.is_some_and(|caption| caption.position() > position)
+    }
+
+    /// Removes the captions after `position`, together with their edits. Redo is forgotten.
+    pub(super) fn drop_captions_after(&mut self, position: (Time, u64)) {
+        let mut captions = self.run.captions().to_vec();
+        self.caption_history.keep_until(position, &captions);
+        captions.retain(|caption| caption.position() <= position);
+        self.run.set_captions(&captions);
+        self.run.show_captions_at(self.pacer.now());
     }
 
     /// Returns whether the next step to undo is the edit of a caption.

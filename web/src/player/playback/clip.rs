@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, RunAction};
+use raftworks_scenario::{Run, RunAction, RunCaption};
 use raftworks_sim::Time;
 use raftworks_view::app::branches::BranchTree;
 use raftworks_view::app::sandbox::NewRun;
@@ -23,6 +23,8 @@ pub(super) struct ClipState {
     link_position: Option<Position>,
     /// The actions that came with the embed, as opposed to those of the user.
     actions: Vec<RunAction>,
+    /// The captions that came with the embed, unless they are those of the scenario's text.
+    captions: Option<Vec<RunCaption>>,
 }
 
 impl Playback {
@@ -57,7 +59,7 @@ impl Playback {
             let scenario = Arc::clone(self.run.scenario());
             let actions = self.clip.actions.clone();
             let run = Run::replay(scenario, self.run.seed(), actions).with_event_index();
-            self.run = run.with_captions(Some(self.run.captions()));
+            self.run = run.with_captions(self.clip.captions.as_deref());
             self.work.tree = BranchTree::default();
             self.next_generation();
         }
@@ -89,6 +91,7 @@ impl Playback {
             range,
             link_position: starts_at_link.then_some(position),
             actions: self.run.actions().to_vec(),
+            captions: self.run.changed_captions(),
         };
 
         self.steps.take();

@@ -9,6 +9,7 @@ use raftworks_scenario::Run;
 use raftworks_view::app::document::{Bookmark, BranchState, Motion, RunDocument};
 use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::Provenance;
+use raftworks_view::scenarios::challenges::Outcome;
 use raftworks_view::t;
 
 use super::seek::approach;
@@ -26,14 +27,6 @@ impl Playback {
             seed: self.run.seed(),
             branch: self.branch_state(),
             bookmark: self.bookmark(),
-        }
-    }
-
-    /// Returns the document with the simulation, so that opening it again needs no replay.
-    pub(super) fn document_with_run(&self) -> RunDocument {
-        RunDocument {
-            branch: self.branch_state_with_run(),
-            ..self.document()
         }
     }
 
@@ -68,7 +61,14 @@ impl Playback {
             motion: self.motion(),
             linked_moment: self.linked_moment(),
             provenance: Some(Provenance::of(&self.run)),
+            winning_moves: self.winning_moves(),
         }
+    }
+
+    fn winning_moves(&self) -> Option<u32> {
+        let end = self.run.latest();
+        let moves = end.challenge_progress()?.moves;
+        (Outcome::of(end)? == Outcome::Solved).then_some(moves)
     }
 
     pub(super) fn linked_moment(&self) -> Option<u64> {
@@ -101,7 +101,7 @@ impl Playback {
 
     /// Makes `branch` the state of the current branch. The caller must set the playhead.
     pub(super) fn set_branch(&mut self, branch: &BranchState) {
-        self.run = branch.to_run(self.run.scenario(), self.run.seed());
+        self.run = branch.to_run(&self.run);
         self.undone.clone_from(&branch.undone);
         self.caption_history = branch.caption_history.clone();
         self.played = branch.played;

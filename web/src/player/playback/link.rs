@@ -1,7 +1,5 @@
 //! Converts between a playback and a share link.
 
-use std::rc::Rc;
-
 use raftworks_scenario::{Run, RunAction};
 use raftworks_sim::{Digest, Time};
 use raftworks_view::app::document::{Bookmark, BranchState, Motion};
@@ -153,24 +151,21 @@ impl Playback {
 
     /// Starts a branch that has `actions`, which differ from those of the current one.
     fn fork_with(&mut self, actions: &[RunAction]) {
-        let branch = BranchState {
+        let own = self.run.actions();
+        let pairs = actions.iter().zip(own);
+        let shared = pairs.take_while(|(action, other)| action == other).count();
+        let departures = [actions.get(shared), own.get(shared)].into_iter().flatten();
+        let position = departures.map(|next| (next.time, next.number)).min();
+
+        let first_command = self.work.first_command(&actions[shared..]);
+        let name = super::branches::name_of(first_command);
+        self.fork(&name, position.unwrap_or_default());
+        self.set_branch(&BranchState {
             actions: actions.to_vec(),
             undone: Vec::new(),
             played: 0,
             ..self.branch_state()
-        };
-        let parent = self.branch_state_with_run();
-
-        let pairs = actions.iter().zip(&parent.actions);
-        let shared = pairs.take_while(|(action, other)| action == other).count();
-        let first_command = self.work.first_command(&actions[shared..]);
-        let name = super::branches::name_of(first_command);
-        let departures = [actions.get(shared), parent.actions.get(shared)];
-        let time = departures.into_iter().flatten().map(|next| next.time).min();
-
-        let tree = &mut self.work.tree;
-        tree.fork(name, time.unwrap_or_default(), Rc::new(parent));
-        self.set_branch(&branch);
+        });
     }
 }
 
@@ -191,7 +186,6 @@ fn bookmark_of(link: &ShareLink) -> Bookmark {
             moment: Some(link.moment),
         },
         motion: Motion::Idle,
-        linked_moment: None,
-        provenance: None,
+        ..Bookmark::default()
     }
 }

@@ -27,6 +27,22 @@ impl Playback {
         }
     }
 
+    /// Rewinds and plays, with the user's actions and captions. A challenge stops where it had got to.
+    pub fn replay(&mut self) {
+        let end = Stop::Event {
+            moment: self.run.frontier(),
+            time: self.run.frontier_time().max(self.pacer.now()),
+        };
+        self.prompts.reset();
+        self.seek_start();
+
+        if self.run.scenario().is_challenge() {
+            self.play_to(end);
+        } else {
+            self.play();
+        }
+    }
+
     /// Pauses playback. A seek in progress continues.
     pub fn pause(&mut self) {
         match &mut self.wait {

@@ -11,6 +11,8 @@ use crate::player::saved_runs::{Entry, OpenRun};
 /// Maximum number of runs that Undo returns to. An older one is still in the list of saved runs, if
 /// the user has changed it.
 const MAX_EARLIER_RUNS: usize = 16;
+/// Number of events up to which such a run keeps its simulation, which then takes a few megabytes.
+const MAX_KEPT_EVENTS: u64 = 20_000;
 
 /// A tab's runs apart from its current one.
 #[derive(Default)]
@@ -104,9 +106,21 @@ impl Playback {
         true
     }
 
+    /// Replaces the run with a new version of it, which takes its place among the saved runs.
+    pub(in crate::player) fn replace_in_place(&mut self, new: NewRun) {
+        let mut entry = Entry::new();
+        self.entry.hand_over_to(&mut entry);
+        self.replace(new, Some(HistoryStep::Edit));
+        self.entry = entry;
+    }
+
     /// Returns to the run that this one replaced, if any.
     pub(super) fn undo_replacement(&mut self) {
-        if let Some(earlier) = self.replaced.earlier.pop() {
+        if let Some(mut earlier) = self.replaced.earlier.pop() {
+            // What the user has added since the edit must stay saved.
+            if self.document().is_only_text() {
+                self.hand_entry_to(&mut earlier);
+            }
             let current = self.swap_run(earlier);
             self.replaced.later.extend(current);
         }
@@ -114,9 +128,19 @@ impl Playback {
 
     /// Returns to the run whose opening was undone, if any.
     pub(super) fn redo_replacement(&mut self) {
-        if let Some(later) = self.replaced.later.pop() {
+        if let Some(mut later) = self.replaced.later.pop() {
+            if self.work.draft.is_none() {
+                self.hand_entry_to(&mut later);
+            }
             let current = self.swap_run(later);
             self.replaced.earlier.extend(current);
+        }
+    }
+
+    /// Lets `other` take this run's place among the saved runs, if one edit lies between the two.
+    fn hand_entry_to(&mut self, other: &mut ReplacedRun) {
+        if other.step == HistoryStep::Edit && other.run.entry.key == self.entry.key {
+            self.entry.hand_over_to(&mut other.run.entry);
         }
     }
 
@@ -130,7 +154,7 @@ impl Playback {
         // Undo leads from a challenge back to the user's own cluster, never into another challenge.
         let switches_challenge = self.run.scenario().is_challenge()
             && next.scenario().is_challenge()
-            && step != Some(HistoryStep::Restart);
+            && !matches!(step, Some(HistoryStep::Restart | HistoryStep::Edit));
         while switches_challenge
             && let Some(index) = self
                 .replaced
@@ -146,6 +170,11 @@ impl Playback {
             let left = OpenRun::new(self.document(), self.entry.clone());
             return self.replaced.let_go(left);
         };
+        self.put_away(step);
+    }
+
+    /// Makes the run as it is now the one that Undo returns to.
+    pub(super) fn put_away(&mut self, step: HistoryStep) {
         if self.replaced.earlier.len() >= MAX_EARLIER_RUNS {
             let oldest = self.replaced.earlier.remove(0);
             self.replaced.let_go(oldest.run);
@@ -155,9 +184,18 @@ impl Playback {
     }
 
     fn to_replaced_run(&self, step: HistoryStep) -> ReplacedRun {
+        let mut document = RunDocument {
+            branch: self.branch_state_with_run(),
+            ..self.document()
+        };
+        // The user's own servers are not in the document, so their run cannot be replayed from it.
+        if self.run.scenario().implementation.is_none() {
+            document.drop_simulations(MAX_KEPT_EVENTS);
+        }
+
         ReplacedRun {
             step,
-            run: OpenRun::new(self.document_with_run(), self.entry.clone()),
+            run: OpenRun::new(document, self.entry.clone()),
             is_challenge: self.run.scenario().is_challenge(),
         }
     }

@@ -9,6 +9,7 @@ use raftworks_scenario::RunAction;
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::t;
 
+use super::branches::name_of;
 use super::{Playback, Position};
 
 impl Playback {
@@ -33,7 +34,7 @@ impl Playback {
     /// Removes the last command before the playhead from the run, and rewinds to that point. If
     /// there is none, returns to the run that this one replaced.
     ///
-    /// If there are actions after the playhead, the original run is kept in a separate branch.
+    /// If actions or captions follow it, the original run is kept in a separate branch.
     pub fn undo(&mut self) {
         self.cancel_restoring();
         if self.undoes_caption() {
@@ -45,12 +46,12 @@ impl Playback {
             return self.undo_replacement();
         };
 
-        if self.run.actions().last() != Some(last) {
-            self.fork_if_in_past(&t!("branch-without", action = last.action), actions[0].time);
+        let position = (actions[0].time, actions[0].number);
+        if self.run.actions().last() != Some(last) || self.has_caption_after(position) {
+            self.fork(&t!("branch-without", action = name_of(&actions)), position);
             // The redo stack builds on the actions after the playhead, so it stays with them in the
             // old branch.
             self.undone.clear();
-            self.caption_history.redo.clear();
         }
 
         for _ in &actions {
@@ -280,7 +281,7 @@ mod tests {
         player.update(Playback::undo);
         player.seek_time(2_200_000);
         player.update(Playback::undo);
-        assert_eq!(names(&player), ["", "without crash 1"]);
+        assert_eq!(names(&player), ["", "without Crash: S1"]);
 
         player.update(Playback::redo);
         assert_eq!(

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use super::session::SESSION_KEY;
+use super::store::parse_key;
 use crate::platform::{self, BrowserStorage};
 use crate::player::{Change, Player};
 
@@ -18,33 +19,27 @@ impl Player {
         self.mark_changed(Change::Command);
 
         // The listeners last as long as the page.
-        let player = self.clone();
-        platform::on_storage_full(Rc::new(move |write| player.make_room(write)));
-        self.on_event("visibilitychange", Player::on_visibility_change);
-        self.on_event("pagehide", Player::on_page_hide);
-        self.on_event("pageshow", Player::on_page_show);
-        self.on_event("storage", Player::on_other_tab_change);
+        // A browser that is killed sends no `pagehide`, but a phone hides the page first.
+        self.on_event("visibilitychange", |player, _| player.refresh_saved_runs());
+        self.on_event("pagehide", |player, _| player.on_page_hide());
+        self.on_event("pageshow", |player, _| player.on_page_show());
+        self.on_event("storage", |player, event| {
+            let name = js_sys::Reflect::get(event, &"key".into()).unwrap_or_default();
+            player.on_other_tab_change(name.as_string().as_deref());
+        });
     }
 
-    fn on_event(&self, name: &'static str, handle: fn(&Player)) {
+    fn on_event(&self, name: &'static str, handle: fn(&Player, &web_sys::Event)) {
         let player = self.clone();
-        platform::capture_events(name, move |_| {
+        platform::capture_events(name, move |event| {
             if !platform::has_crashed() {
-                handle(&player);
+                handle(&player, event);
             }
         });
     }
 
-    /// A browser that is killed sends no `pagehide`, but a phone hides the page first.
-    fn on_visibility_change(&self) {
-        self.with_keeper(|keeper| keeper.saver.is_visible = !platform::is_hidden());
-        self.refresh_saved_runs();
-    }
-
     pub(super) fn on_page_hide(&self) {
-        self.with_keeper(|keeper| keeper.saver.is_visible = false);
         self.save();
-        self.with_keeper(|keeper| keeper.mark_open(None));
         self.0.has_left.set(true);
     }
 
@@ -55,7 +50,7 @@ impl Player {
             return platform::reload();
         }
         self.0.has_left.set(false);
-        self.on_other_tab_change();
+        self.on_other_tab_change(None);
     }
 
     /// Returns whether the page was left, and another one has written the session since.
@@ -65,8 +60,19 @@ impl Player {
         self.0.has_left.get() && has_changed == Some(true)
     }
 
-    pub(super) fn on_other_tab_change(&self) {
-        self.with_keeper(|keeper| keeper.saver.list.take());
+    /// Follows a change of the item `name` in local storage, or of any item.
+    pub(super) fn on_other_tab_change(&self, name: Option<&str>) {
+        let has_changed = self.with_keeper(|keeper| {
+            let store = &mut keeper.saver.store;
+            let Some(name) = name else {
+                store.forget_list();
+                return true;
+            };
+            parse_key(name).is_some_and(|key| store.refresh(key))
+        });
+        if has_changed == Some(true) {
+            self.mark_changed(Change::Command);
+        }
         self.schedule_save();
     }
 }

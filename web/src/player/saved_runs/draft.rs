@@ -4,7 +4,7 @@ use raftworks_view::app::document::RunDocument;
 use raftworks_view::editor::draft::Edits;
 
 use super::saver::Saver;
-use super::{Entry, Keeper, OpenRun, SavedRun};
+use super::{Entry, Header, OpenRun};
 use crate::player::{Playback, Player};
 
 /// The keys under which release 0.1.0 keeps its one draft: the original text, and the edited one.
@@ -42,19 +42,22 @@ impl Player {
         self.schedule_save();
     }
 
-    /// Returns the draft of `saved`, if that is all it has, if it edits the scenario of `current`,
-    /// and if no run that is open has it.
-    fn abandoned_draft(&self, saved: &SavedRun, current: &RunDocument) -> Option<Edits> {
-        // Most runs have no draft, and need not be parsed.
-        if !saved.text.contains("&draft=") || self.0.tabs.borrow().holds(saved.key) {
+    /// Returns the draft of a saved run, if that is all it has, if it edits the scenario of `current`,
+    /// and if no run of this browser tab has it.
+    fn abandoned_draft(&self, header: &Header, current: &RunDocument) -> Option<Edits> {
+        let tabs = self.0.tabs.borrow();
+        if header.title != current.work.title || tabs.holds(&|entry| entry.key == header.key) {
             return None;
         }
-        let is_open = self.with_keeper(|Keeper { saver, .. }| saver.store.is_open(saved.key))?;
-        let document = saved.document()?;
+        // Most runs have no draft, and need not be decoded.
+        let saved = self.with_keeper(|keeper| keeper.saver.store.get(header.key))?;
+        let document = saved
+            .filter(|run| run.text.contains("&draft="))?
+            .document()?;
         let is_same_run = document.work.source.text() == current.work.source.text()
             && (document.branch.actions.is_empty()
                 || document.branch.actions == current.branch.actions);
-        if is_open || !is_same_run || document.has_work_besides_draft() {
+        if !is_same_run || document.has_work_besides_draft() {
             return None;
         }
         document.work.draft
@@ -67,12 +70,19 @@ pub(super) fn import_released_draft(saver: &mut Saver) {
     let Some((original, edited)) = original.zip(edited) else {
         return;
     };
-    let Some(document) = RunDocument::of_draft(Edits { original, edited }) else {
+    let draft = Edits {
+        original,
+        edited,
+        is_from_file: false,
+    };
+    let Some(document) = RunDocument::of_draft(draft) else {
         return;
     };
 
     let mut run = OpenRun::new(document, Entry::new());
-    saver.add(&mut run);
+    saver.save_change(&mut run);
+    // Without room, the draft stays where it is until the next visit.
+    saver.alerts.remove(run.entry.id);
     if run.entry.revision.is_some() {
         for key in RELEASED_KEYS {
             saver.store.storage.remove(key);

@@ -1,11 +1,10 @@
 //! The calls that the main module makes, which do nothing until the player keeps its runs.
 
-use super::Entry;
 use super::session::SESSION_KEY;
 use super::store::RUN_PREFIX;
+use super::{Alert, Entry};
 use crate::platform::{self, BrowserStorage, Storage as _};
 use crate::player::{Change, Player};
-use raftworks_view::app::state::Tab;
 
 /// Time between a change and its save, in milliseconds.
 const SAVE_DELAY_MS: u32 = 400;
@@ -35,12 +34,22 @@ impl Player {
         let keeper = self.0.keeper.borrow();
         keeper
             .as_ref()
-            .is_some_and(|keeper| !keeper.saver.alerts.is_empty())
+            .is_some_and(|keeper| keeper.saver.alerts.shown().is_some())
+    }
+
+    /// Returns whether any run waits for room.
+    pub fn has_unsaved_runs(&self) -> bool {
+        let keeper = self.0.keeper.borrow();
+        let mut alerts = keeper.iter().flat_map(|keeper| &keeper.saver.alerts.0);
+        alerts.any(Alert::waits_for_room)
     }
 
     /// Brings the list of saved runs up to date, for a view that has just been opened. A save does
     /// not notify the views by itself, so that a paused page stays idle.
     pub fn refresh_saved_runs(&self) {
+        if let Some(keeper) = self.0.keeper.borrow_mut().as_mut() {
+            keeper.saver.store.forget_list();
+        }
         if let Some(hooks) = self.0.hooks.get() {
             (hooks.save)(self);
             self.mark_changed(Change::Command);
@@ -50,7 +59,7 @@ impl Player {
     /// Returns the state for the browser's history entry, which is empty unless Explore shows its
     /// own run.
     pub fn history_state(&self) -> String {
-        if self.tab() != Tab::Explore || self.shows_recording() || self.live().is_some() {
+        if !self.0.tabs.borrow().shows_explore() {
             return String::new();
         }
         self.read(|playback| {

@@ -7,17 +7,22 @@
 //!
 //! This code is downloaded on first use. The main module calls it only through [`Hooks`].
 //!
-//! - `store`: the saved runs in local storage, and their limits.
-//! - `saver`: the rules by which one of several browser tabs writes them.
+//! - `store`, `header`: the saved runs in local storage, and the description of each.
+//! - `saver`, `entry`: the rules by which one of several browser tabs writes them.
+//! - `list`, `alerts`: renaming and deleting; the runs that are not saved.
 //! - `session`: the runs of this browser tab.
 //! - `reopen`: the ways back to a run, from the list or the browser's history.
 //! - `draft`: the editor's draft.
 //! - `hooks`: the part that is in the main module.
 //! - `browser`: the page events that cause a save.
 
+mod alerts;
 mod browser;
 mod draft;
+mod entry;
+mod header;
 mod hooks;
+mod list;
 mod reopen;
 mod saver;
 mod session;
@@ -27,15 +32,17 @@ mod tests;
 
 use std::rc::Rc;
 
+pub use alerts::{Alert, Loss};
+pub(super) use entry::{Entry, OpenRun};
+pub use header::{Header, SavedRun};
 pub(super) use hooks::Hooks;
+pub use list::MAX_NAME_CHARS;
 use raftworks_view::app::document::Motion;
 use raftworks_view::app::state::{HEADER_TABS, Tab};
-pub use saver::{Alert, Loss};
-pub(super) use saver::{Entry, OpenRun};
 use saver::{Place, Saver};
 use session::{SESSION_KEY, Session, SessionText};
 use store::Store;
-pub use store::{MAX_MEGABYTES, MAX_RUNS, SavedRun};
+pub use store::{MAX_MEGABYTES, NoRoom, RunList};
 
 use super::{Change, Origin, Playback, Player};
 use crate::platform::{self, Storage};
@@ -48,8 +55,6 @@ pub(super) struct Keeper {
     session_text: Option<String>,
     /// The address of the page that wrote the session, until this page has opened its own.
     previous_address: Option<String>,
-    /// The key of the saved run that this page has marked as open.
-    open_key: Option<u64>,
 }
 
 impl Player {
@@ -63,13 +68,8 @@ impl Player {
         let session_text = session.get(SESSION_KEY);
         let loaded = Session::read(session_text.as_deref().unwrap_or_default());
         let mut saver = Saver {
-            store: Store {
-                storage: local,
-                now_ms,
-            },
+            store: Store::new(local, now_ms),
             alerts: loaded.alerts,
-            is_visible: true,
-            list: std::cell::OnceCell::new(),
         };
         draft::import_released_draft(&mut saver);
 
@@ -99,7 +99,6 @@ impl Player {
             session,
             session_text,
             previous_address: Some(loaded.address),
-            open_key: None,
         }));
     }
 
@@ -119,89 +118,22 @@ impl Player {
                     keeper.save_tab(tab, playback, &mut current, &mut rest);
                 });
             }
-            for alert in &keeper.saver.alerts {
+            self.save_abandoned_runs(&mut keeper.saver);
+            for alert in &keeper.saver.alerts.0 {
                 rest.add_alert(alert);
             }
             keeper.write_session(&current.0, &rest.0);
         });
     }
 
-    /// Returns the saved runs, the most recently changed first.
-    pub fn saved_runs(&self) -> Rc<[SavedRun]> {
-        let keeper = self.0.keeper.borrow();
-        let Some(Keeper { saver, .. }) = keeper.as_ref() else {
-            return Rc::default();
-        };
-        Rc::clone(saver.list.get_or_init(|| saver.store.list().into()))
-    }
-
-    /// Returns the key under which Explore's run is saved once the user has changed it.
-    pub fn saved_run_key(&self) -> u64 {
-        self.0.tabs.borrow().own(Tab::Explore).entry.key
-    }
-
-    /// Deletes a saved run, in a way that the user can take back. Explore's own run stays.
-    pub fn delete_saved_run(&self, key: u64) {
-        if key == self.saved_run_key() {
-            return;
+    /// Writes the runs that found no room before the user left them for good.
+    fn save_abandoned_runs(&self, saver: &mut Saver) {
+        let tabs = self.0.tabs.borrow();
+        for alert in saver.alerts.0.clone() {
+            if alert.waits_for_room() && !tabs.holds(&|entry| entry.id == alert.run.header.key) {
+                saver.put_back(&alert.run);
+            }
         }
-
-        self.save();
-        self.in_tab(Tab::Explore, |explore| {
-            explore.replaced.take(&|entry| entry.key == key);
-        });
-        self.with_keeper(|Keeper { saver, .. }| {
-            if let Some(run) = saver.store.get(key) {
-                saver.store.remove(key);
-                saver.alert(Loss::Deleted, run);
-            }
-        });
-    }
-
-    /// Returns the most recent alert that the user has not dismissed.
-    pub fn alert(&self) -> Option<Alert> {
-        let keeper = self.0.keeper.borrow();
-        keeper.as_ref()?.saver.alerts.last().cloned()
-    }
-
-    /// Dismisses the current alert. For a deletion, that includes the deletions before it.
-    pub fn dismiss_alert(&self) {
-        self.with_keeper(|Keeper { saver, .. }| {
-            let is_deletion = |alert: &Alert| alert.loss == Loss::Deleted;
-            if saver.alerts.pop().is_some_and(|alert| is_deletion(&alert)) {
-                saver.alerts.retain(|alert| !is_deletion(alert));
-            }
-        });
-    }
-
-    /// Saves the run of the current alert again. A run that was evicted becomes the most recent, so
-    /// that another one goes instead.
-    pub fn keep_alerted_run(&self) {
-        self.with_keeper(|Keeper { saver, .. }| {
-            let Some(Alert { loss, run }) = saver.alerts.pop() else {
-                return;
-            };
-            // Another browser tab may have saved the run again meanwhile.
-            let is_taken = saver.store.get(run.key).is_some();
-            if let Some(document) = run.document()
-                && (loss != Loss::Deleted || is_taken)
-            {
-                let key = if is_taken { Entry::new().key } else { run.key };
-                return saver.add(&mut OpenRun::new(document, Entry::saved(key, None)));
-            }
-            saver.put_back(run);
-        });
-    }
-
-    /// Removes saved runs until `write` succeeds. Returns whether it did.
-    fn make_room(&self, write: &dyn Fn() -> bool) -> bool {
-        let has_room = self.with_keeper(|Keeper { saver, .. }| {
-            for run in saver.store.yield_to(write)? {
-                saver.alert(Loss::Yielded, run);
-            }
-            Some(())
-        });
-        has_room.flatten().is_some()
     }
 
     /// Calls `f` if the player keeps its runs. Views are notified if the alert changes.
@@ -222,9 +154,11 @@ impl Player {
 
 impl Keeper {
     /// Summarizes the alerts, which views show without being asked.
-    fn shown_state(&self) -> (usize, Option<u64>) {
+    fn shown_state(&self) -> (usize, Option<(Loss, u64)>) {
         let alerts = &self.saver.alerts;
-        (alerts.len(), alerts.last().map(|alert| alert.run.key))
+        let shown = alerts.shown();
+        let shown = shown.map(|alert| (alert.loss, alert.run.header.key));
+        (alerts.0.len(), shown)
     }
 
     /// Saves the runs of one tab. The session gets its run in `current`, and the others in `rest`.
@@ -247,13 +181,13 @@ impl Keeper {
         }
 
         let replaced = &mut playback.replaced;
-        for (role, runs) in [
+        for (kind, runs) in [
             ("earlier", &mut replaced.earlier),
             ("later", &mut replaced.later),
         ] {
             for replaced in runs {
                 self.saver.save(&mut replaced.run, Place::Left);
-                rest.add_replaced(role, replaced);
+                rest.add_replaced(kind, replaced);
             }
         }
 
@@ -262,9 +196,6 @@ impl Keeper {
         }
         let mut run = OpenRun::new(playback.document(), playback.entry.clone());
         self.save_if(is_saved(&run), &mut run, Place::Current);
-        if tab == Tab::Explore {
-            self.mark_open(run.entry.revision.map(|_| run.entry.key));
-        }
         if matches!(tab, Tab::Explore | Tab::BreakIt) {
             current.add_current(tab.key(), &run);
         }
@@ -276,17 +207,6 @@ impl Keeper {
             self.saver.save(run, place);
         } else {
             self.saver.discard(&mut run.entry);
-        }
-    }
-
-    /// Marks the saved run with `key` as the one that this page has open.
-    fn mark_open(&mut self, key: Option<u64>) {
-        let previous = std::mem::replace(&mut self.open_key, key);
-        if let Some(previous) = previous.filter(|_| previous != key) {
-            self.saver.store.mark_closed(previous);
-        }
-        if let Some(key) = key {
-            self.saver.store.mark_open(key);
         }
     }
 

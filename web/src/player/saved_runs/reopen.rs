@@ -19,7 +19,7 @@ impl Player {
     pub fn open_saved_run(&self, key: u64) {
         self.save();
         self.show_tab(Tab::Explore);
-        if self.saved_run_key() == key {
+        if self.open_run_key() == Some(key) {
             return self.resume_replay();
         }
 
@@ -27,8 +27,8 @@ impl Player {
         let saved = self
             .with_keeper(|keeper| keeper.saver.store.get(key))
             .flatten();
-        let revision = saved.and_then(|saved| saved.revision);
-        let is_saved = |entry: &Entry| entry.key == key && entry.revision == revision;
+        let revision = saved.and_then(|saved| saved.header.revision);
+        let is_saved = |entry: &Entry| entry.saved_key() == Some(key) && entry.revision == revision;
         let own = self.update(|playback| playback.replaced.take(&is_saved));
         if let Some(run) = own.or_else(|| self.read_saved_run(key)) {
             self.open_own_run(run);
@@ -68,15 +68,20 @@ impl Player {
         self.save();
         self.show_tab(Tab::Explore);
 
-        let is_named = |entry: &Entry| entry.id == id || entry.key == key;
+        // The versions of a run that was edited in place differ only in their IDs.
+        let has_id = self.0.tabs.borrow().holds(&|entry| entry.id == id);
+        let is_named = |entry: &Entry| {
+            if has_id {
+                entry.id == id
+            } else {
+                entry.saved_key() == Some(key)
+            }
+        };
         if self.read(|playback| is_named(&playback.entry)) {
             return true;
         }
 
-        let own = self.update(|playback| {
-            let by_id = playback.replaced.take(&|entry| entry.id == id);
-            by_id.or_else(|| playback.replaced.take(&is_named))
-        });
+        let own = self.update(|playback| playback.replaced.take(&is_named));
         let Some(mut run) = own.or_else(|| self.read_saved_run(key)) else {
             return false;
         };
@@ -90,10 +95,16 @@ impl Player {
             let saved = saver.store.get(key)?;
             let Some(document) = saved.document().filter(|document| document.run().is_some())
             else {
-                saver.alert(Loss::Damaged, saved);
+                saver.alerts.raise(Loss::Damaged, saved);
                 return None;
             };
-            Some(OpenRun::new(document, Entry::saved(key, saved.revision)))
+
+            // A run of an earlier format gets another revision, although the user has not changed it.
+            let mut run = OpenRun::new(document, Entry::saved(key, saved.header.revision));
+            if saved.header.is_readable() {
+                saver.save_playhead(&mut run, saved.header);
+            }
+            Some(run)
         });
         run.flatten()
     }

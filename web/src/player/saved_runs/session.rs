@@ -2,12 +2,12 @@
 //! site changes nothing.
 //!
 //! It has a whole copy of each run that the tab holds, so it does not depend on what other tabs do
-//! to the saved runs. Each line is a role, its fields and a text, separated by spaces:
+//! to the saved runs. Each line is a kind, its fields and a text, separated by spaces:
 //!
 //! ```text
 //! page SPEED HISTORY_STATE FRAGMENT
-//! earlier STEP IS_CHALLENGE ID KEY REVISION IS_AUTHOR DOCUMENT
-//! explore 0 0 ID KEY REVISION IS_AUTHOR DOCUMENT
+//! earlier STEP IS_CHALLENGE ID KEY REVISION ROLE DOCUMENT
+//! explore 0 0 ID KEY REVISION ROLE DOCUMENT
 //! alert LOSS KEY SAVED_RUN
 //! ```
 //!
@@ -17,27 +17,31 @@ use raftworks_view::app::document::RunDocument;
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::timeline::Speed;
 
-use super::saver::{Alert, Entry, Loss, OpenRun};
-use super::store::SavedRun;
+use super::alerts::{Alert, Alerts, Loss};
+use super::entry::{Entry, OpenRun, Role};
+use super::header::SavedRun;
+use super::store::NoRoom;
 use crate::player::playback::ReplacedRun;
 
 /// The key in session storage. `static/guard.js` removes it to start over.
 pub(super) const SESSION_KEY: &str = "raftworks-session";
 
-/// Each step and each loss is stored as its index here.
-const STEPS: [HistoryStep; 4] = [
+/// Each step, loss and role is stored as its index here.
+const STEPS: [HistoryStep; 5] = [
     HistoryStep::Open,
     HistoryStep::NewCluster,
     HistoryStep::OpenInExplore,
     HistoryStep::Restart,
+    HistoryStep::Edit,
 ];
 const LOSSES: [Loss; 5] = [
     Loss::Deleted,
-    Loss::Evicted,
-    Loss::Yielded,
-    Loss::NotSaved,
+    Loss::Removed,
+    Loss::NotSaved(NoRoom::Limit),
+    Loss::NotSaved(NoRoom::Browser),
     Loss::Damaged,
 ];
+const ROLES: [Role; 3] = [Role::Reader, Role::Author, Role::Superseded];
 
 /// A session that has been read.
 #[derive(Default)]
@@ -50,7 +54,7 @@ pub(super) struct Session {
     pub(super) earlier: Vec<ReplacedRun>,
     pub(super) later: Vec<ReplacedRun>,
     pub(super) break_it: Option<OpenRun>,
-    pub(super) alerts: Vec<Alert>,
+    pub(super) alerts: Alerts,
 }
 
 impl Session {
@@ -60,15 +64,14 @@ impl Session {
         for line in text.lines() {
             if session.read_line(line).is_none() {
                 let run = SavedRun::parse(Entry::new().key, line);
-                let loss = Loss::Damaged;
-                session.alerts.push(Alert { loss, run });
+                session.alerts.raise(Loss::Damaged, run);
             }
         }
         session
     }
 
     fn read_line(&mut self, line: &str) -> Option<()> {
-        let (role, mut rest) = line.split_once(' ')?;
+        let (kind, mut rest) = line.split_once(' ')?;
         let mut number = || {
             let (number, later) = rest.split_once(' ')?;
             rest = later;
@@ -76,15 +79,15 @@ impl Session {
         };
 
         let index = number()? as usize;
-        if role == "page" {
+        if kind == "page" {
             self.speed = Speed::CHOICES.get(index).copied().unwrap_or_default();
             rest.clone_into(&mut self.address);
             return Some(());
         }
-        if role == "alert" {
+        if kind == "alert" {
             let key = number()?;
-            let (loss, run) = (*LOSSES.get(index)?, SavedRun::parse(key, rest));
-            self.alerts.push(Alert { loss, run });
+            let run = SavedRun::parse(key, rest);
+            self.alerts.raise(*LOSSES.get(index)?, run);
             return Some(());
         }
 
@@ -92,11 +95,11 @@ impl Session {
         let id = number()?;
         let mut entry = Entry::saved(number()?, Some(number()?).filter(|&revision| revision != 0));
         entry.id = id;
-        entry.is_author = number()? == 1;
+        entry.role = *ROLES.get(number()? as usize)?;
         let run = OpenRun::new(RunDocument::decode(rest)?, entry);
 
         let step = STEPS.get(index)?.clone();
-        let replaced = match role {
+        let replaced = match kind {
             "earlier" => &mut self.earlier,
             "later" => &mut self.later,
             "explore" => return self.explore.replace(run).is_none().then_some(()),
@@ -122,41 +125,36 @@ impl SessionText {
         self.add_line("page", &[index.unwrap_or(usize::MAX) as u64], address);
     }
 
-    pub(super) fn add_current(&mut self, role: &str, run: &OpenRun) {
-        self.add_run(role, [0, 0], run);
+    pub(super) fn add_current(&mut self, kind: &str, run: &OpenRun) {
+        self.add_run(kind, [0, 0], run);
     }
 
-    pub(super) fn add_replaced(&mut self, role: &str, replaced: &ReplacedRun) {
+    pub(super) fn add_replaced(&mut self, kind: &str, replaced: &ReplacedRun) {
         let step = STEPS.iter().position(|step| *step == replaced.step);
-        let kind = [
+        let fields = [
             step.unwrap_or_default() as u64,
             replaced.is_challenge.into(),
         ];
-        self.add_run(role, kind, &replaced.run);
+        self.add_run(kind, fields, &replaced.run);
     }
 
     pub(super) fn add_alert(&mut self, alert: &Alert) {
         let loss = LOSSES.iter().position(|&loss| loss == alert.loss);
-        let numbers = [loss.unwrap_or_default() as u64, alert.run.key];
+        let numbers = [loss.unwrap_or_default() as u64, alert.run.header.key];
         self.add_line("alert", &numbers, &alert.run.text.replace('\n', " "));
     }
 
-    fn add_run(&mut self, role: &str, [step, is_challenge]: [u64; 2], run: &OpenRun) {
+    fn add_run(&mut self, kind: &str, [step, is_challenge]: [u64; 2], run: &OpenRun) {
         let Entry { id, key, .. } = run.entry;
         let revision = run.entry.revision.unwrap_or_default();
-        let numbers = [
-            step,
-            is_challenge,
-            id,
-            key,
-            revision,
-            run.entry.is_author.into(),
-        ];
-        self.add_line(role, &numbers, &run.encoded().text);
+        let role = ROLES.iter().position(|&role| role == run.entry.role);
+        let role = role.unwrap_or_default() as u64;
+        let numbers = [step, is_challenge, id, key, revision, role];
+        self.add_line(kind, &numbers, &run.encoded().text);
     }
 
-    fn add_line(&mut self, role: &str, numbers: &[u64], text: &str) {
-        self.0.push_str(role);
+    fn add_line(&mut self, kind: &str, numbers: &[u64], text: &str) {
+        self.0.push_str(kind);
         for number in numbers {
             self.0.push(' ');
             self.0.push_str(&number.to_string());

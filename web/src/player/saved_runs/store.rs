@@ -1,126 +1,88 @@
 //! The saved runs in local storage, which all browser tabs share.
 //!
-//! Each run has a key of its own, so that damage to one value cannot affect another. The value is a
-//! header for the list of runs, a space, and the [document](RunDocument):
-//!
-//! ```text
-//! raftworks-run-4711    changed=1799150000000&revision=93&title=My+cluster&last=Heal run=1&…
-//! raftworks-open-4711   1799150000000
-//! ```
-//!
-//! The second key is there while a browser tab shows the run.
+//! Each run has a key of its own, such as `raftworks-run-4711`, so that damage to one value cannot
+//! affect another. No run is ever removed to make room.
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
-use raftworks_view::app::document::{EncodedDocument, RunDocument};
-use raftworks_view::app::share_link::{pairs, query, value};
-use raftworks_view::{i18n, t};
-
+use super::header::{Header, SavedRun};
 use crate::platform::Storage;
 
-/// Maximum number of saved runs.
-pub const MAX_RUNS: usize = 20;
-/// Maximum size of all saved runs in megabytes, of which each character takes two bytes.
+/// Maximum size of all saved runs in megabytes.
 pub const MAX_MEGABYTES: usize = 2;
-/// That size in characters.
-const MAX_CHARS: usize = MAX_MEGABYTES * 1_000_000 / 2;
-/// Room for the two keys of a run, and its mark.
-const OVERHEAD_CHARS: usize = 100;
 
 pub(super) const RUN_PREFIX: &str = "raftworks-run-";
-const OPEN_PREFIX: &str = "raftworks-open-";
-/// Time for which a run counts as open. A browser that is killed leaves its marks behind.
-const OPEN_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// A run as it is stored.
-#[derive(Clone, PartialEq, Debug)]
-pub struct SavedRun {
-    /// The number in its key.
-    pub key: u64,
-    /// The time of its last change, in milliseconds since 1970.
-    pub changed_ms: u64,
-    /// Its title, which is empty if it has none.
-    pub title: String,
-    /// The user's last action.
-    pub last_action: String,
-    /// The revision of its document, or `None` if the header is damaged.
-    pub(super) revision: Option<u64>,
-    /// The stored value.
-    pub text: Rc<str>,
-}
+/// The headers of the saved runs, the most recently changed first.
+pub type RunList = Rc<Vec<Rc<Header>>>;
 
-impl SavedRun {
-    pub(super) fn new(
-        key: u64,
-        document: &RunDocument,
-        encoded: &EncodedDocument,
-        changed_ms: u64,
-    ) -> SavedRun {
-        let last_action = match document.last_command() {
-            Some((action, time)) => t!("runs-action", action, time = i18n::time(time.0)),
-            None if document.work.draft.is_some() => t!("runs-draft").to_owned(),
-            None => String::new(),
-        };
-        let header = query(&[
-            ("title", document.work.title.clone()),
-            ("last", last_action),
-            ("changed", changed_ms.to_string()),
-            ("revision", encoded.revision.to_string()),
-        ]);
-        SavedRun::parse(key, &[header.as_str(), &encoded.text].join(" "))
-    }
-
-    /// Reads as much of the header as is there.
-    pub(super) fn parse(key: u64, text: &str) -> SavedRun {
-        let header = text.split(' ').next().unwrap_or_default();
-        let header = pairs(header).unwrap_or_default();
-        let field = |name| value(&header, name).unwrap_or_default();
-        SavedRun {
-            key,
-            changed_ms: field("changed").parse().unwrap_or_default(),
-            title: field("title").to_owned(),
-            last_action: field("last").to_owned(),
-            revision: field("revision").parse().ok(),
-            text: text.into(),
-        }
-    }
-
-    /// Returns the run's document, unless it is damaged.
-    pub fn document(&self) -> Option<RunDocument> {
-        RunDocument::decode(self.text.split_once(' ')?.1)
-    }
-
-    fn chars(&self) -> usize {
-        self.text.len() + OVERHEAD_CHARS
-    }
+/// The reason why a run cannot be written.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoRoom {
+    /// The saved runs would exceed [`MAX_MEGABYTES`].
+    Limit,
+    /// The browser's storage is full or blocked.
+    Browser,
 }
 
 /// Access to the saved runs.
 pub(super) struct Store {
     pub(super) storage: Rc<dyn Storage>,
     /// Returns the time in milliseconds since 1970.
-    pub(super) now_ms: fn() -> u64,
+    now_ms: fn() -> u64,
+    /// Cache of the list, so that a save reads no other run.
+    list: OnceCell<RunList>,
 }
 
 impl Store {
+    pub(super) fn new(storage: Rc<dyn Storage>, now_ms: fn() -> u64) -> Store {
+        Store {
+            storage,
+            now_ms,
+            list: OnceCell::new(),
+        }
+    }
+
     pub(super) fn get(&self, key: u64) -> Option<SavedRun> {
-        let text = self.storage.get(&name(RUN_PREFIX, key))?;
+        let text = self.storage.get(&storage_key(key))?;
         Some(SavedRun::parse(key, &text))
     }
 
-    /// Returns all runs, the most recently changed first.
-    pub(super) fn list(&self) -> Vec<SavedRun> {
-        let mut runs: Vec<SavedRun> = Vec::new();
-        for name in self.storage.keys() {
-            let key = name
-                .strip_prefix(RUN_PREFIX)
-                .and_then(|key| key.parse().ok());
-            if let Some(run) = key.and_then(|key| self.get(key)) {
-                let index = runs.partition_point(|other| other.changed_ms > run.changed_ms);
-                runs.insert(index, run);
+    pub(super) fn list(&self) -> &RunList {
+        self.list.get_or_init(|| {
+            let mut list = Vec::new();
+            for name in self.storage.keys() {
+                if let Some(run) = parse_key(&name).and_then(|key| self.get(key)) {
+                    insert(&mut list, run.header);
+                }
             }
+            Rc::new(list)
+        })
+    }
+
+    /// Has the whole list read again.
+    pub(super) fn forget_list(&mut self) {
+        self.list.take();
+    }
+
+    /// Updates the list after a change of the run with this key. Returns whether more than the run's
+    /// playhead has changed.
+    pub(super) fn refresh(&mut self, key: u64) -> bool {
+        let header = self.get(key).map(|run| run.header);
+        let Some(list) = self.list.get_mut() else {
+            return false;
+        };
+
+        let list = Rc::make_mut(list);
+        let index = list.iter().position(|other| other.key == key);
+        let before = index.map(|index| list.remove(index));
+        let identity = |header: &Header| (header.revision, header.name.clone());
+        let has_changed = before.as_deref().map(identity) != header.as_ref().map(identity);
+        if let Some(header) = header {
+            insert(list, header);
         }
-        runs
+        has_changed
     }
 
     /// Returns a time for a change that makes its run the most recent, even if the clock was set
@@ -130,96 +92,69 @@ impl Store {
         (self.now_ms)().max(latest_ms.saturating_add(1))
     }
 
-    /// Writes a run. Returns `false`, and changes nothing, if it does not fit.
-    pub(super) fn put(&self, run: &SavedRun) -> bool {
-        run.chars() <= MAX_CHARS && self.storage.set(&name(RUN_PREFIX, run.key), &run.text)
-    }
-
-    /// Writes a run as the most recent one. Returns the runs that had to make room, or `None` if it
-    /// does not fit.
-    ///
-    /// Unless it `may_evict`, the number of runs exceeds its limit until the next change.
-    pub(super) fn add(&self, run: &SavedRun, may_evict: bool) -> Option<Vec<SavedRun>> {
-        let mut others = self.list();
-        others.retain(|other| other.key != run.key);
-        let mut count = others.len() + 1;
-        let mut chars = run.chars() + others.iter().map(SavedRun::chars).sum::<usize>();
-
-        let mut evicted = Vec::new();
-        for oldest in others.into_iter().rev() {
-            let is_over = chars > MAX_CHARS || (may_evict && count > MAX_RUNS);
-            if is_over && !self.is_open(oldest.key) {
-                count -= 1;
-                chars -= oldest.chars();
-                evicted.push(oldest);
+    /// Writes new work. If it does not fit, nothing changes.
+    pub(super) fn add(&mut self, run: &SavedRun) -> Result<(), NoRoom> {
+        let (mut total_bytes, mut replaced_bytes) = (0, 0);
+        for other in self.list().iter() {
+            total_bytes += other.bytes();
+            if other.key == run.header.key {
+                replaced_bytes = other.bytes();
             }
         }
 
-        if chars > MAX_CHARS || !self.put(run) {
-            return None;
+        let growth_bytes = run.header.bytes().saturating_sub(replaced_bytes);
+        if growth_bytes > 0 && total_bytes + growth_bytes > MAX_MEGABYTES * 1_000_000 {
+            return Err(NoRoom::Limit);
         }
-        for run in &evicted {
-            self.remove(run.key);
-        }
-        Some(evicted)
+        self.put(run)
     }
 
-    /// Removes runs until `write` succeeds, and returns them. If even that does not help, they all
-    /// stay.
-    pub(super) fn yield_to(&self, write: &dyn Fn() -> bool) -> Option<Vec<SavedRun>> {
-        let runs = self.list();
-        let mut evicted = Vec::new();
-        // A run that is open goes last. Its browser tab still has it.
-        for is_open in [false, true] {
-            for oldest in runs.iter().rev() {
-                if self.is_open(oldest.key) != is_open {
-                    continue;
-                }
-                self.storage.remove(&name(RUN_PREFIX, oldest.key));
-                evicted.push(oldest.clone());
-                if write() {
-                    return Some(evicted);
-                }
+    /// Writes a run without regard to the limit, which suits a new playhead or name.
+    pub(super) fn put(&mut self, run: &SavedRun) -> Result<(), NoRoom> {
+        let key = run.header.key;
+        if !self.storage.set(&storage_key(key), &run.text) {
+            return Err(NoRoom::Browser);
+        }
+        self.refresh(key);
+        Ok(())
+    }
+
+    pub(super) fn remove(&mut self, key: u64) {
+        self.storage.remove(&storage_key(key));
+        self.refresh(key);
+    }
+
+    /// Removes the attempts at `challenge` that are neither the latest nor the best win.
+    pub(super) fn remove_superseded_attempts(&mut self, challenge: &str) {
+        if challenge.is_empty() {
+            return;
+        }
+
+        let mut attempts = Vec::clone(self.list());
+        attempts.retain(|header| header.challenge == challenge);
+        let wins = attempts.iter().filter(|run| run.winning_moves.is_some());
+        let best_win = wins.min_by_key(|win| win.winning_moves);
+
+        for attempt in attempts.iter().skip(1) {
+            // Another browser tab may have changed or renamed it a moment ago.
+            let is_as_listed = |run: SavedRun| run.header == **attempt;
+            if Some(attempt) != best_win && self.get(attempt.key).is_some_and(is_as_listed) {
+                self.remove(attempt.key);
             }
         }
-
-        for run in &evicted {
-            self.put(run);
-        }
-        None
-    }
-
-    pub(super) fn remove(&self, key: u64) {
-        self.storage.remove(&name(RUN_PREFIX, key));
-        self.mark_closed(key);
-    }
-
-    /// Returns whether a browser tab shows the run.
-    pub(super) fn is_open(&self, key: u64) -> bool {
-        self.mark_age_ms(key).is_some_and(|age_ms| age_ms < OPEN_MS)
-    }
-
-    pub(super) fn mark_open(&self, key: u64) {
-        // Every write wakes the other browser tabs, so a recent mark stays as it is.
-        if self
-            .mark_age_ms(key)
-            .is_none_or(|age_ms| age_ms > OPEN_MS / 24)
-        {
-            let now_ms = (self.now_ms)().to_string();
-            self.storage.set(&name(OPEN_PREFIX, key), &now_ms);
-        }
-    }
-
-    pub(super) fn mark_closed(&self, key: u64) {
-        self.storage.remove(&name(OPEN_PREFIX, key));
-    }
-
-    fn mark_age_ms(&self, key: u64) -> Option<u64> {
-        let marked_ms = self.storage.get(&name(OPEN_PREFIX, key))?.parse().ok()?;
-        Some((self.now_ms)().abs_diff(marked_ms))
     }
 }
 
-fn name(prefix: &str, key: u64) -> String {
-    [prefix, &key.to_string()].concat()
+/// Returns the key of the run that local storage has under `name`, if that is a run.
+pub(super) fn parse_key(name: &str) -> Option<u64> {
+    name.strip_prefix(RUN_PREFIX)?.parse().ok()
+}
+
+fn storage_key(key: u64) -> String {
+    [RUN_PREFIX, &key.to_string()].concat()
+}
+
+fn insert(list: &mut Vec<Rc<Header>>, header: Header) {
+    let index = list.partition_point(|other| other.changed_ms > header.changed_ms);
+    list.insert(index, Rc::new(header));
 }

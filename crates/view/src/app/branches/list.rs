@@ -1,6 +1,6 @@
 //! View model of the branch menu.
 
-use super::{Branch, BranchTree, MAX_BRANCHES};
+use super::{Branch, BranchTree};
 use crate::t;
 
 /// An entry in the list of branches.
@@ -42,13 +42,8 @@ pub fn branches<R>(tree: &BranchTree<R>) -> Vec<BranchView> {
 
 /// Returns the sentence that names the last removed branch, if that can be taken back.
 pub fn removal_notice<R>(tree: &BranchTree<R>) -> Option<String> {
-    let branch = tree.last_removed()?;
-    let name = branch_name(branch);
-    Some(if branch.removal?.is_evicted {
-        t!("branch-evicted", name, limit = MAX_BRANCHES)
-    } else {
-        t!("branch-deleted", name)
-    })
+    let name = branch_name(tree.last_removed()?);
+    Some(t!("branch-deleted", name))
 }
 
 fn forked_from<R>(tree: &BranchTree<R>, id: u32) -> Option<ForkView> {

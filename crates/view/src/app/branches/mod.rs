@@ -4,7 +4,7 @@
 //! When the user rewinds and acts in the past, the run forks into a new branch, and the old future
 //! is kept. The player owns the state of the current branch; the tree stores all the others.
 //!
-//! A branch that is removed is only hidden at first, so that the user can take it back.
+//! A branch that the user deletes is only hidden at first, so that the user can take it back.
 
 pub mod list;
 
@@ -13,7 +13,7 @@ use raftworks_sim::Time;
 use crate::i18n::time;
 use crate::t;
 
-/// Maximum number of branches. One more evicts the oldest that is neither current nor its parent.
+/// Number of branches at which a tree [is full](BranchTree::is_full).
 pub const MAX_BRANCHES: usize = 100;
 
 /// The point at which a branch diverges from its parent.
@@ -25,15 +25,6 @@ pub struct Fork {
     pub time: Time,
 }
 
-/// The mark of a branch that has been removed, but can be taken back.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Removal {
-    /// A number that is higher for later removals.
-    pub order: u32,
-    /// Whether it had to make room. Otherwise the user deleted it.
-    pub is_evicted: bool,
-}
-
 /// A branch, with stored state of type `R`.
 #[derive(Clone, Debug)]
 pub struct Branch<R> {
@@ -43,8 +34,8 @@ pub struct Branch<R> {
     pub name: String,
     /// The fork point, or `None` for a root. The parent may have been removed.
     pub fork: Option<Fork>,
-    /// The mark of a removed branch.
-    pub removal: Option<Removal>,
+    /// The mark of a deleted branch that can be taken back. It is higher for later deletions.
+    pub removal: Option<u32>,
     /// The stored state, or `None` while this is the current branch.
     pub stored: Option<R>,
 }
@@ -64,7 +55,7 @@ pub struct Branch<R> {
 /// ```
 #[derive(Clone, Debug)]
 pub struct BranchTree<R> {
-    /// The branches, oldest first. One that was taken back after its eviction counts as new.
+    /// The branches, oldest first.
     branches: Vec<Branch<R>>,
     /// The ID of the one branch whose `stored` is `None`.
     current: u32,
@@ -116,6 +107,17 @@ impl<R> BranchTree<R> {
         &self.branches
     }
 
+    /// Returns whether a further branch belongs in another tree.
+    pub fn is_full(&self) -> bool {
+        self.branches().count() >= MAX_BRANCHES
+    }
+
+    /// Returns the stored states of all branches but the current one.
+    pub fn stored_mut(&mut self) -> impl Iterator<Item = &mut R> {
+        let branches = self.branches.iter_mut();
+        branches.filter_map(|branch| branch.stored.as_mut())
+    }
+
     /// Returns the ID of the current branch.
     pub fn current(&self) -> u32 {
         self.current
@@ -141,7 +143,6 @@ impl<R> BranchTree<R> {
             removal: None,
             stored: None,
         });
-        self.evict_except(parent);
         self.current
     }
 
@@ -156,8 +157,19 @@ impl<R> BranchTree<R> {
 
     /// Deletes a branch in a way that can be taken back. Does nothing for the current branch.
     pub fn delete(&mut self, id: u32) {
-        let is_evicted = false;
-        self.remove(id, is_evicted);
+        let Some(index) = self.index_of(id).filter(|_| id != self.current) else {
+            return;
+        };
+        let last = self.last_removed().and_then(|last| last.removal);
+        let order = last.map_or(0, |last| last + 1);
+        self.branches[index].removal = Some(order);
+
+        // The user has been told of each deletion, and has let as many pass as the tree holds.
+        let is_expired = |removal| removal + MAX_BRANCHES as u32 <= order;
+        let mut branches = self.branches.iter();
+        if let Some(expired) = branches.find(|branch| branch.removal.is_some_and(is_expired)) {
+            self.forget(expired.id);
+        }
     }
 
     /// Returns the most recently removed branch that can be taken back.
@@ -165,23 +177,14 @@ impl<R> BranchTree<R> {
         let removed = self.branches.iter();
         removed
             .filter(|branch| branch.removal.is_some())
-            .max_by_key(|branch| branch.removal.map(|removal| removal.order))
+            .max_by_key(|branch| branch.removal)
     }
 
-    /// Takes back the [last removal](BranchTree::last_removed). If the tree is full, another
-    /// branch is evicted instead.
+    /// Takes back the [last removal](BranchTree::last_removed).
     pub fn take_back(&mut self) {
-        let Some(index) = self.last_removed().and_then(|last| self.index_of(last.id)) else {
-            return;
-        };
-
-        let id = self.branches[index].id;
-        let removal = self.branches[index].removal.take();
-        if removal.is_some_and(|removal| removal.is_evicted) {
-            let kept = self.branches.remove(index);
-            self.branches.push(kept);
+        if let Some(index) = self.last_removed().and_then(|last| self.index_of(last.id)) {
+            self.branches[index].removal = None;
         }
-        self.evict_except(id);
     }
 
     /// Makes all removals final.
@@ -223,39 +226,6 @@ impl<R> BranchTree<R> {
     fn store_current(&mut self, stored: R) {
         if let Some(index) = self.index_of(self.current) {
             self.branches[index].stored = Some(stored);
-        }
-    }
-
-    /// If there are too many branches, removes the oldest that is neither current nor `spared`.
-    fn evict_except(&mut self, spared: u32) {
-        let mut ids = self.branches().map(|branch| branch.id);
-        let oldest = ids.find(|&id| id != spared && id != self.current);
-        drop(ids);
-
-        if let Some(oldest) = oldest
-            && self.branches().count() > MAX_BRANCHES
-        {
-            let is_evicted = true;
-            self.remove(oldest, is_evicted);
-        }
-    }
-
-    fn remove(&mut self, id: u32, is_evicted: bool) {
-        let Some(index) = self.index_of(id).filter(|_| id != self.current) else {
-            return;
-        };
-        let last = self.last_removed().and_then(|last| last.removal);
-        let order = last.map_or(0, |last| last.order + 1);
-        self.branches[index].removal = Some(Removal { order, is_evicted });
-
-        // The user has been told of each removal, and has let as many pass as the tree holds.
-        let expired = self.branches.iter().find(|branch| {
-            branch
-                .removal
-                .is_some_and(|removal| removal.order + MAX_BRANCHES as u32 <= order)
-        });
-        if let Some(expired) = expired {
-            self.forget(expired.id);
         }
     }
 
@@ -343,23 +313,13 @@ mod tests {
     }
 
     #[test]
-    fn keeping_an_evicted_branch_evicts_the_next_oldest() {
+    fn only_the_latest_deletions_can_be_taken_back() {
         let mut tree = BranchTree::default();
-        for number in 1..MAX_BRANCHES {
-            tree.fork(String::new(), Time(0), number);
+        for id in 0..3 * MAX_BRANCHES as u32 {
+            tree.fork(String::new(), Time(0), ());
+            tree.delete(id);
         }
-        assert!(tree.last_removed().is_none());
-
-        tree.fork(String::new(), Time(0), 0);
-        assert_eq!(tree.last_removed().unwrap().id, 0);
-        tree.take_back();
-        assert_eq!(tree.last_removed().unwrap().id, 1);
-        assert!(ids(&tree).contains(&0));
-
-        for number in 0..3 * MAX_BRANCHES {
-            tree.fork(String::new(), Time(0), number);
-        }
-        assert_eq!(ids(&tree).len(), MAX_BRANCHES);
-        assert_eq!(tree.all().len(), 2 * MAX_BRANCHES);
+        assert!(!tree.is_full());
+        assert_eq!(tree.all().len(), MAX_BRANCHES + 1);
     }
 }

@@ -224,11 +224,7 @@ fn run_commands() -> Vec<CommandItem> {
             "E",
             UiCommand::Ui(UiChange::OpenDialog(Dialog::Edit)),
         ),
-        view_item(
-            &command_name!("command-again"),
-            "R",
-            UiCommand::Restart { new_seed: false },
-        ),
+        view_item(&command_name!("command-again"), "R", UiCommand::Replay),
         view_item(
             &command_name!("command-other-timing"),
             "Shift+R",

@@ -46,7 +46,9 @@ pub enum UiCommand {
     OpenInExplore,
     /// Disables a Raft rule to show what goes wrong without it.
     DisableRule(Rule),
-    /// Restarts the scenario from the beginning.
+    /// Rewinds the run and plays it, with the user's actions and captions.
+    Replay,
+    /// Restarts the scenario from the beginning, without the user's actions.
     Restart {
         /// Whether to use a new seed instead of repeating the same run.
         new_seed: bool,
@@ -110,6 +112,7 @@ impl UiCommand {
             UiCommand::Ui(UiChange::ShowPanel(panel)) => RECORDING_PANELS.contains(panel),
             UiCommand::Act(_)
             | UiCommand::OpenInExplore
+            | UiCommand::Replay
             | UiCommand::Restart { .. }
             | UiCommand::Write
             | UiCommand::Playback(PlaybackCommand::Undo | PlaybackCommand::Redo)

@@ -4,6 +4,7 @@
 //! records how many actions were on the same stack when it was pushed.
 
 use raftworks_scenario::RunCaption;
+use raftworks_sim::Time;
 
 /// A change of one caption in a run's list.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,6 +56,22 @@ impl CaptionHistory {
     /// Returns whether the user has never changed a caption.
     pub fn is_empty(&self) -> bool {
         self.undo.is_empty() && self.redo.is_empty()
+    }
+
+    /// Forgets the edits of the captions after `position`, given the current `captions`. They come
+    /// last in every state of the list, so the other edits keep their indexes.
+    pub fn keep_until(&mut self, position: (Time, u64), captions: &[RunCaption]) {
+        self.redo.clear();
+
+        let mut captions = captions.to_vec();
+        for index in (0..self.undo.len()).rev() {
+            let edit = &self.undo[index];
+            let inverse = edit.clone().apply(&mut captions, 0);
+            let edited = edit.inserts.as_ref().or(inverse.inserts.as_ref());
+            if edited.is_none_or(|caption| caption.position() > position) {
+                self.undo.remove(index);
+            }
+        }
     }
 
     /// Records that only the first `count` actions are left, so that a new one is undone first.

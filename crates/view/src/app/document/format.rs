@@ -4,21 +4,24 @@
 //! user is in it:
 //!
 //! ```text
-//! run=1&scenario=leader-crash&seed=11&title=A+crash&own=0&inherited=0
-//! &branch=0&name=&actions=0&do=812+at+1s+crash+1&do=900+at+2s+heal&undone=0
-//! &branch=1&name=Heal&parent=0&forked=1500000&actions=1&do=850+at+1500ms+heal&undone=0
+//! run=3&scenario=leader-crash&seed=11&title=A+crash&own=0&inherited=0
+//! &branch=0&name=&actions=0&do=812+at+1s+crash+1&do=900+at+2s+heal&undone=0&captions=0
+//! &branch=1&name=Heal&parent=0&forked=1500000&actions=1&do=850+at+1500ms+heal&undone=0&captions=0
 //! &end=1&current=1&played=930&played=880&at=880&time=1600000&motion=1&end=1
 //! ```
 //!
 //! A list of actions is its name and then its `do` fields. The name's value is the number of actions
 //! with which the list begins like the previous branch, so that a branch costs only what it adds.
 //!
-//! Version 2 adds each branch's captions after its `undone` list, and then their undo and redo
-//! stacks. `captions=0` stands for those of the scenario's text:
+//! `captions=0` stands for the captions of the scenario's text. A branch's own captions and their
+//! undo stack also begin like the previous branch, for as many items as `kept` and `edits` say.
+//! `say` spells a caption out, and `said` repeats one by its number in the document:
 //!
 //! ```text
-//! &captions=1&say=at+1s+event+812+caption+%22Now%22&undo=0&index=0&removes=1
+//! &captions=1&kept=2&say=at+1s+event+812+caption+%22Now%22&edits=2&undo=0&index=2&removes=1&said=0
 //! ```
+//!
+//! Version 2 lacks `kept`, `edits`, `said`, `file` and `won`. Version 1 also lacks `captions`.
 //!
 //! Users keep these documents. A change of the format needs a new version, a reader for the earlier
 //! ones, and a fixture.
@@ -31,17 +34,15 @@ use form_urlencoded::Serializer;
 use raftworks_scenario::{Run, RunAction, RunCaption, parse_run_action, parse_run_caption};
 use raftworks_sim::{Digest, Time};
 
-use super::{Bookmark, BranchState, CaptionEdit, Motion, RunDocument, Work};
-use crate::app::branches::{Branch, BranchTree, Fork, Removal};
+use super::{Bookmark, BranchState, CaptionEdit, CaptionHistory, Motion, RunDocument, Work};
+use crate::app::branches::{Branch, BranchTree, Fork};
 use crate::app::share_link::{Provenance, ScenarioSource};
 use crate::editor::draft::Edits;
 use crate::scenarios;
 use crate::timeline::Position;
 
-/// The format version of a run without captions, whose revision thus stays as it was stored.
-const VERSION: u64 = 1;
-/// The format version of a run with captions.
-const CAPTIONS_VERSION: u64 = 2;
+/// The format version that is written.
+const VERSION: u64 = 3;
 /// Each motion is stored as its index here.
 const MOTIONS: [Motion; 3] = [Motion::Playing, Motion::Paused, Motion::Idle];
 
@@ -58,39 +59,33 @@ impl RunDocument {
     /// Writes the document.
     pub fn encode(&self) -> EncodedDocument {
         let mut fields = Writer::default();
-        let has_captions = self.has_captions();
-        let version = if has_captions {
-            CAPTIONS_VERSION
-        } else {
-            VERSION
-        };
-        fields.add("run", &version);
-        self.write_work(&mut fields, has_captions);
+        fields.add("run", &VERSION);
+        self.write_work(&mut fields);
         fields.add("end", &1);
 
         let mut revision = Digest::new();
-        for byte in fields.0.bytes() {
+        for byte in fields.text.bytes() {
             revision.add(u64::from(byte));
         }
 
         self.write_place(&mut fields);
         fields.add("end", &1);
         EncodedDocument {
-            text: fields.0,
+            text: fields.text,
             revision: revision.value(),
         }
     }
 
     /// Reads a document. Returns `None` if the text is damaged, or has a later format.
     pub fn decode(text: &str) -> Option<RunDocument> {
-        let mut fields = Reader(
-            form_urlencoded::parse(text.as_bytes())
-                .into_owned()
-                .collect(),
-        );
+        let pairs = form_urlencoded::parse(text.as_bytes());
+        let mut fields = Reader {
+            fields: pairs.into_owned().collect(),
+            captions: Vec::new(),
+        };
         let has_captions = match fields.number("run")? {
-            VERSION => false,
-            CAPTIONS_VERSION => true,
+            1 => false,
+            2..=VERSION => true,
             _ => return None,
         };
 
@@ -102,6 +97,11 @@ impl RunDocument {
         let title = fields.text("title")?;
         let is_own_text = fields.number("own")? == 1;
         let draft = fields.text("original").zip(fields.text("draft"));
+        let draft = draft.map(|(original, edited)| Edits {
+            original,
+            edited,
+            is_from_file: fields.number("file") == Some(1),
+        });
         let inherited = fields.actions("inherited", &[])?;
 
         let mut groups = Vec::new();
@@ -112,10 +112,14 @@ impl RunDocument {
                     .filter(|group| group.len() > 1)?,
             );
         }
+        let start = BranchState {
+            actions: inherited,
+            ..BranchState::default()
+        };
         let mut branches: Vec<Branch<Rc<BranchState>>> = Vec::new();
         while fields.is_next("branch") {
-            let previous = branches.last().and_then(|branch| branch.stored.as_ref());
-            let previous = previous.map_or(&inherited, |state| &state.actions);
+            let previous = branches.last().and_then(|branch| branch.stored.as_deref());
+            let previous = previous.unwrap_or(&start);
             branches.push(read_branch(&mut fields, previous, has_captions)?);
         }
         fields.number("end")?;
@@ -134,9 +138,9 @@ impl RunDocument {
             title,
             is_own_text,
             tree,
-            inherited,
+            inherited: start.actions,
             groups,
-            draft: draft.map(|(original, edited)| Edits { original, edited }),
+            draft,
         };
         Some(RunDocument {
             work,
@@ -146,14 +150,7 @@ impl RunDocument {
         })
     }
 
-    fn has_captions(&self) -> bool {
-        self.work.tree.all().iter().any(|branch| {
-            let state = branch.stored.as_deref().unwrap_or(&self.branch);
-            state.captions.is_some() || !state.caption_history.is_empty()
-        })
-    }
-
-    fn write_work(&self, fields: &mut Writer, has_captions: bool) {
+    fn write_work(&self, fields: &mut Writer) {
         // A new field does not compile until it is written.
         let Work {
             source,
@@ -172,16 +169,21 @@ impl RunDocument {
         fields.add("seed", &self.seed);
         fields.add("title", title);
         fields.add("own", &u64::from(*is_own_text));
-        if let Some(Edits { original, edited }) = draft {
-            fields.add("original", original);
-            fields.add("draft", edited);
+        if let Some(draft) = draft {
+            fields.add("original", &draft.original);
+            fields.add("draft", &draft.edited);
+            fields.add("file", &u64::from(draft.is_from_file));
         }
         fields.add_actions("inherited", inherited, &[]);
         for group in groups {
             fields.add_actions("group", group, &[]);
         }
 
-        let mut previous = inherited;
+        let start = BranchState {
+            actions: inherited.clone(),
+            ..BranchState::default()
+        };
+        let mut previous = &start;
         for branch in tree.all() {
             fields.add("branch", &branch.id);
             fields.add("name", &branch.name);
@@ -189,18 +191,15 @@ impl RunDocument {
                 fields.add("parent", &parent);
                 fields.add("forked", &time.0);
             }
-            if let Some(Removal { order, is_evicted }) = branch.removal {
+            if let Some(order) = branch.removal {
                 fields.add("removed", &order);
-                fields.add("evicted", &u64::from(is_evicted));
             }
 
             let state = branch.stored.as_deref().unwrap_or(&self.branch);
-            fields.add_actions("actions", &state.actions, previous);
+            fields.add_actions("actions", &state.actions, &previous.actions);
             fields.add_actions("undone", &state.undone, &[]);
-            if has_captions {
-                write_captions(fields, state);
-            }
-            previous = &state.actions;
+            write_captions(fields, state, previous);
+            previous = state;
         }
     }
 
@@ -216,6 +215,7 @@ impl RunDocument {
             motion,
             linked_moment,
             provenance,
+            winning_moves,
         } = &self.bookmark;
         if let Some(moment) = position.moment {
             fields.add("at", &moment);
@@ -230,38 +230,63 @@ impl RunDocument {
             fields.add("engine", engine);
             fields.add("digest", digest);
         }
+        if let Some(moves) = winning_moves {
+            fields.add("won", moves);
+        }
     }
 }
 
-fn write_captions(fields: &mut Writer, state: &BranchState) {
+fn write_captions(fields: &mut Writer, state: &BranchState, previous: &BranchState) {
     fields.add("captions", &u64::from(state.captions.is_some()));
-    for caption in state.captions.iter().flatten() {
-        fields.add("say", caption);
+    if let Some(captions) = &state.captions {
+        let before = previous.captions.as_deref().unwrap_or_default();
+        for caption in fields.add_shared("kept", captions, before) {
+            fields.add_caption(caption);
+        }
     }
-    fields.add_edits("undo", &state.caption_history.undo);
-    fields.add_edits("redo", &state.caption_history.redo);
+
+    let CaptionHistory { undo, redo } = &state.caption_history;
+    if !undo.is_empty() {
+        let added = fields.add_shared("edits", undo, &previous.caption_history.undo);
+        fields.add_edits("undo", added);
+    }
+    fields.add_edits("redo", redo);
 }
 
-fn read_captions(fields: &mut Reader, state: &mut BranchState) -> Option<()> {
+fn read_captions(
+    fields: &mut Reader,
+    state: &mut BranchState,
+    previous: &BranchState,
+) -> Option<()> {
     if fields.number("captions")? == 1 {
-        state.captions = Some(fields.captions()?);
+        let before = previous.captions.as_deref().unwrap_or_default();
+        let mut captions = fields.shared("kept", before)?;
+        captions.append(&mut fields.captions()?);
+        state.captions = Some(captions);
     }
-    state.caption_history.undo = fields.edits("undo")?;
-    state.caption_history.redo = fields.edits("redo")?;
+
+    let history = &mut state.caption_history;
+    history.undo = fields.shared("edits", &previous.caption_history.undo)?;
+    history.undo.append(&mut fields.edits("undo")?);
+    history.redo = fields.edits("redo")?;
     Some(())
 }
 
 fn read_branch(
     fields: &mut Reader,
-    previous: &[RunAction],
+    previous: &BranchState,
     has_captions: bool,
 ) -> Option<Branch<Rc<BranchState>>> {
     let id = fields.id("branch")?;
     let name = fields.text("name")?;
     let fork = fields.id("parent").zip(fields.number("forked"));
-    let removal = fields.id("removed").zip(fields.number("evicted"));
+    let mut removal = fields.id("removed");
+    // Versions 1 and 2 also mark the branches that had to make room. The user did not delete those.
+    if fields.number("evicted") == Some(1) {
+        removal = None;
+    }
 
-    let actions = fields.actions("actions", previous)?;
+    let actions = fields.actions("actions", &previous.actions)?;
     if !actions.is_sorted_by(|first, second| first.number < second.number) {
         return None;
     }
@@ -271,7 +296,7 @@ fn read_branch(
         ..BranchState::default()
     };
     if has_captions {
-        read_captions(fields, &mut state)?;
+        read_captions(fields, &mut state, previous)?;
     }
 
     Some(Branch {
@@ -281,10 +306,7 @@ fn read_branch(
             parent,
             time: Time(time_us),
         }),
-        removal: removal.map(|(order, evicted)| Removal {
-            order,
-            is_evicted: evicted == 1,
-        }),
+        removal,
         stored: Some(Rc::new(state)),
     })
 }
@@ -300,26 +322,49 @@ fn read_bookmark(fields: &mut Reader) -> Option<Bookmark> {
         motion,
         linked_moment,
         provenance: provenance.map(|(engine, digest)| Provenance { engine, digest }),
+        winning_moves: fields.id("won"),
     })
 }
 
 /// The fields that have been written.
 #[derive(Default)]
-struct Writer(String);
+struct Writer {
+    text: String,
+    /// The captions that have been spelled out.
+    captions: Vec<RunCaption>,
+}
 
 impl Writer {
     fn add(&mut self, name: &str, value: &dyn Display) {
-        let mut fields = Serializer::for_suffix(std::mem::take(&mut self.0), 0);
-        self.0 = fields.append_pair(name, &value.to_string()).finish();
+        let mut fields = Serializer::for_suffix(std::mem::take(&mut self.text), 0);
+        self.text = fields.append_pair(name, &value.to_string()).finish();
+    }
+
+    /// Writes the number of items with which `items` begins like `previous`, and returns the rest.
+    fn add_shared<'a, T: PartialEq>(
+        &mut self,
+        name: &str,
+        items: &'a [T],
+        previous: &[T],
+    ) -> &'a [T] {
+        let pairs = items.iter().zip(previous);
+        let shared = pairs.take_while(|(item, other)| item == other).count();
+        self.add(name, &shared);
+        &items[shared..]
     }
 
     fn add_actions(&mut self, name: &str, actions: &[RunAction], previous: &[RunAction]) {
-        let pairs = actions.iter().zip(previous);
-        let shared = pairs.take_while(|(action, other)| action == other).count();
-        self.add(name, &shared);
-        for action in &actions[shared..] {
+        for action in self.add_shared(name, actions, previous) {
             self.add("do", action);
         }
+    }
+
+    fn add_caption(&mut self, caption: &RunCaption) {
+        if let Some(number) = self.captions.iter().position(|other| other == caption) {
+            return self.add("said", &number);
+        }
+        self.add("say", caption);
+        self.captions.push(caption.clone());
     }
 
     fn add_edits(&mut self, name: &str, edits: &[CaptionEdit]) {
@@ -328,7 +373,7 @@ impl Writer {
             self.add("index", &edit.index);
             self.add("removes", &u64::from(edit.removes));
             if let Some(caption) = &edit.inserts {
-                self.add("say", caption);
+                self.add_caption(caption);
             }
         }
     }
@@ -336,22 +381,26 @@ impl Writer {
 
 /// The fields that have yet to be read. Each method takes the next one only if it is valid, so a
 /// damaged optional field stays and fails the next required one.
-struct Reader(VecDeque<(String, String)>);
+struct Reader {
+    fields: VecDeque<(String, String)>,
+    /// The captions that have been spelled out.
+    captions: Vec<RunCaption>,
+}
 
 impl Reader {
     fn is_next(&self, name: &str) -> bool {
-        self.0.front().is_some_and(|(next, _)| next == name)
+        self.fields.front().is_some_and(|(next, _)| next == name)
     }
 
     fn text(&mut self, name: &str) -> Option<String> {
         if !self.is_next(name) {
             return None;
         }
-        Some(self.0.pop_front()?.1)
+        Some(self.fields.pop_front()?.1)
     }
 
     fn number(&mut self, name: &str) -> Option<u64> {
-        let number = self.0.front()?.1.parse().ok()?;
+        let number = self.fields.front()?.1.parse().ok()?;
         self.text(name)?;
         Some(number)
     }
@@ -370,12 +419,25 @@ impl Reader {
         Some(actions)
     }
 
+    /// Returns as many items of `previous` as an optional field says.
+    fn shared<T: Clone>(&mut self, name: &str, previous: &[T]) -> Option<Vec<T>> {
+        let count = self.id(name).unwrap_or_default();
+        Some(previous.get(..count as usize)?.to_vec())
+    }
+
     fn captions(&mut self) -> Option<Vec<RunCaption>> {
         let mut captions = Vec::new();
-        while let Some(text) = self.text("say") {
-            captions.push(parse_run_caption(&text).ok()?);
+        loop {
+            if let Some(text) = self.text("say") {
+                let caption = parse_run_caption(&text).ok()?;
+                self.captions.push(caption.clone());
+                captions.push(caption);
+            } else if let Some(number) = self.id("said") {
+                captions.push(self.captions.get(number as usize)?.clone());
+            } else {
+                return Some(captions);
+            }
         }
-        Some(captions)
     }
 
     fn edits(&mut self, name: &str) -> Option<Vec<CaptionEdit>> {

@@ -14,10 +14,9 @@ use std::sync::Arc;
 pub use caption_history::{CaptionEdit, CaptionHistory};
 pub use format::EncodedDocument;
 use raftworks_scenario::{Run, RunAction, RunCaption, Scenario};
-use raftworks_sim::{Action, Time};
+use raftworks_sim::Action;
 
 use crate::app::branches::BranchTree;
-use crate::app::history::actions_label;
 use crate::app::share_link::{Provenance, ScenarioSource};
 use crate::describe::is_reverse;
 use crate::editor::draft::Edits;
@@ -85,6 +84,8 @@ pub struct Bookmark {
     pub linked_moment: Option<u64>,
     /// The digest at the playhead, which detects a replay that diverges.
     pub provenance: Option<Provenance>,
+    /// The number of moves, if the current branch has been played until it solved a challenge.
+    pub winning_moves: Option<u32>,
 }
 
 /// The state of the Play button.
@@ -119,7 +120,9 @@ impl RunDocument {
             return Some(run.fork());
         }
         let scenario = Scenario::parse(self.work.source.text()).ok()?;
-        Some(self.branch.to_run(&Arc::new(scenario), self.seed))
+        let run = Run::replay(Arc::new(scenario), self.seed, self.branch.actions.clone());
+        let captions = self.branch.captions.as_deref();
+        Some(run.with_event_index().with_captions(captions))
     }
 
     /// Returns whether the user has made anything here that they could lose.
@@ -136,11 +139,30 @@ impl RunDocument {
             || self.branch.actions != self.work.inherited
     }
 
-    /// Returns the label and the time of the current branch's last command, if it has any.
-    pub fn last_command(&self) -> Option<(String, Time)> {
-        let command = self.work.last_command(&self.branch.actions);
-        let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
-        Some((actions_label(&actions), command.first()?.time))
+    /// Returns whether the user has supplied the scenario's text, and has added nothing to it.
+    pub fn is_only_text(&self) -> bool {
+        self.work.is_own_text
+            && self.work.draft.is_none()
+            && self.work.tree.branches().count() == 1
+            && self.branch.actions.is_empty()
+            && self.branch.captions.is_none()
+    }
+
+    /// Returns whether the user has changed a caption in any branch.
+    pub fn has_edited_captions(&self) -> bool {
+        self.work.tree.all().iter().any(|branch| {
+            let state = branch.stored.as_deref().unwrap_or(&self.branch);
+            !state.caption_history.is_empty()
+        })
+    }
+
+    /// Drops the simulations of all other branches, and that of the current one if it has more than
+    /// `max_events`. They are replayed when they are needed.
+    pub fn drop_simulations(&mut self, max_events: u64) {
+        self.branch.run.take_if(|run| run.frontier() > max_events);
+        for state in self.work.tree.stored_mut() {
+            Rc::make_mut(state).run = None;
+        }
     }
 }
 
@@ -180,14 +202,16 @@ impl Work {
 }
 
 impl BranchState {
-    /// Returns the branch's run, which is before its first event unless it was at hand.
-    pub fn to_run(&self, scenario: &Arc<Scenario>, seed: u64) -> Run {
-        match &self.run {
-            Some(run) => run.fork(),
-            None => Run::replay(Arc::clone(scenario), seed, self.actions.clone())
-                .with_event_index()
-                .with_captions(self.captions.as_deref()),
+    /// Returns the branch's run, at any position. Unless it was at hand, it takes the past that it
+    /// has in common with `sibling`, which is another branch of the same run.
+    pub fn to_run(&self, sibling: &Run) -> Run {
+        if let Some(run) = &self.run {
+            return run.fork();
         }
+        let captions = self.captions.as_ref();
+        let mut run = sibling.fork_with_actions(self.actions.clone(), self.played);
+        run.set_captions(captions.unwrap_or(&sibling.scenario().captions));
+        run
     }
 }
 

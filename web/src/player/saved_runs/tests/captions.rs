@@ -14,17 +14,17 @@ const STORAGE: &str = include_str!("../../../../../fixtures/saved-run-2/local-st
 const AWKWARD: &str = "A \"**quote**\" & 100% #1 🎉\nSecond line.";
 
 impl BrowserTab {
-    fn form(&self) -> CaptionForm {
+    pub(super) fn form(&self) -> CaptionForm {
         self.player
             .with(|run, playhead| CaptionForm::at_playhead(run, Time(playhead.time_us)))
     }
 
-    fn caption(&self, text: &str) {
+    pub(super) fn caption(&self, text: &str) {
         let edit = self.form().save(text).unwrap().unwrap();
         self.update(|playback| playback.edit_caption(edit));
     }
 
-    fn captions(&self) -> Vec<String> {
+    pub(super) fn captions(&self) -> Vec<String> {
         let captions = self.player.with(|run, _| run.captions().to_vec());
         captions
             .iter()
@@ -83,7 +83,7 @@ fn undo_and_redo_follow_the_order_of_actions_and_edits_across_a_reload() {
 }
 
 #[test]
-fn a_caption_in_the_past_makes_no_branch_and_a_later_branch_inherits_it() {
+fn a_caption_in_the_past_makes_no_branch_and_stays_with_its_branch_after_a_fork() {
     let tab = BrowserTab::new();
     tab.skip_ms(300);
     tab.act("crash leader");
@@ -108,32 +108,121 @@ fn a_caption_in_the_past_makes_no_branch_and_a_later_branch_inherits_it() {
         Some(HistoryStep::Caption)
     );
     tab.skip_ms(200);
-    assert_eq!(tab.shown_caption().unwrap(), AWKWARD);
+    assert_eq!(tab.shown_caption(), None);
     tab.caption("Only here.");
 
     let tab = tab.restart();
     tab.open_saved(0);
-    assert_eq!(tab.captions(), [AWKWARD, "Only here."]);
+    assert_eq!(tab.captions(), ["Only here."]);
     assert_eq!(tab.shown_caption().unwrap(), "Only here.");
     tab.update(|playback| playback.switch_branch(0));
     assert_eq!(tab.captions(), [AWKWARD]);
 }
 
 #[test]
-fn a_caption_neither_stops_a_script_nor_is_stopped_with_it() {
+fn a_branch_inherits_the_captions_before_its_fork_and_their_edits() {
+    let tab = BrowserTab::new();
+    for (time_us, text) in [(900_000, "Late."), (700_000, "Early."), (950_000, "Last.")] {
+        tab.player.seek_time(time_us);
+        tab.caption(text);
+    }
+    tab.player.seek_time(800_000);
+    tab.act("crash 1");
+    assert_eq!(tab.captions(), ["Early."]);
+    assert!(!tab.player.run_text().contains("Late."));
+
+    let tab = tab.reload();
+    tab.update(Playback::undo);
+    tab.update(Playback::undo);
+    assert!(tab.captions().is_empty());
+    assert_eq!(tab.player.read(Playback::undo_step), None);
+    tab.update(|playback| playback.switch_branch(0));
+    assert_eq!(tab.captions(), ["Early.", "Late.", "Last."]);
+}
+
+#[test]
+fn a_caption_stays_behind_when_its_past_changes_in_any_way() {
+    let source = BrowserTab::new();
+    source.act("crash 1");
+    source.skip_ms(500);
+    source.caption("S1 is down.");
+    source.player.seek_time(700_000);
+
+    let changes: [&dyn Fn(&BrowserTab); 3] = [
+        // Neither the link nor the file has been played as far as the caption.
+        &|tab| {
+            tab.player.open_link(&source.history_entry().1).unwrap();
+            tab.act("restart 1");
+        },
+        &|tab| {
+            tab.player.open_text(&source.player.run_text()).unwrap();
+            tab.act("crash 2");
+        },
+        &|tab| {
+            tab.update(|playback| playback.origin = crate::player::Origin::Unused);
+            tab.player.open_link(&source.history_entry().1).unwrap();
+            tab.update(Playback::undo);
+        },
+    ];
+    for change in changes {
+        let tab = BrowserTab::new();
+        change(&tab);
+        assert!(tab.captions().is_empty());
+        tab.update(|playback| playback.switch_branch(0));
+        assert_eq!(tab.captions(), ["S1 is down."]);
+    }
+}
+
+#[test]
+fn a_caption_does_not_stop_a_script() {
     let tab = BrowserTab::new();
     tab.player.open_text("servers 3\nat 2s crash 1\n").unwrap();
-    let has_script = || tab.player.with(|run, _| run.world().has_script());
     tab.player.seek_time(1_000_000);
     tab.caption("Ahead.");
 
     tab.player.seek_time(500_000);
     tab.act("write x=1");
-    assert!(has_script());
-    tab.act("crash 2");
-    assert!(!has_script());
-    tab.player.seek_time(1_000_000);
-    assert_eq!(tab.shown_caption().unwrap(), "Ahead.");
+    assert!(tab.player.with(|run, _| run.world().has_script()));
+}
+
+#[test]
+fn replay_rewinds_and_plays_the_actions_and_the_captions() {
+    let tab = BrowserTab::new();
+    tab.act("crash leader");
+    tab.skip_ms(500);
+    tab.caption("Gone.");
+    let before = tab.work();
+
+    tab.update(Playback::replay);
+    let playhead = tab.player.playhead();
+    assert_eq!((playhead.time_us, playhead.playing), (0, true));
+    assert_eq!((tab.work(), tab.shown_caption()), (before, None));
+    assert_eq!((tab.titles().len(), tab.branch_names().len()), (1, 1));
+}
+
+#[test]
+fn a_run_stores_its_captions_once() {
+    let tab = BrowserTab::new();
+    for number in 0..10 {
+        tab.skip_ms(10);
+        tab.caption(&format!("{number} {}", "Привет".repeat(15)));
+    }
+    let size = || tab.player.read(Playback::document).encode().text.len();
+    let with_one_branch = size();
+
+    tab.skip_ms(10);
+    for number in 0..99 {
+        tab.skip_ms(50);
+        tab.player.seek_time(705_000 + number);
+        tab.act("crash 1");
+    }
+    assert_eq!(tab.branch_names().len(), 100);
+    assert!(size() < with_one_branch + 100 * 160, "{}", size());
+
+    let tab = tab.restart();
+    tab.open_saved(0);
+    tab.update(|playback| playback.switch_branch(50));
+    assert_eq!(tab.captions().len(), 10);
 }
 
 #[test]
@@ -173,6 +262,7 @@ fn the_saved_run_of_format_2_opens_whole() {
     tab.open_saved(0);
     assert_eq!(tab.actions(), ["crash 2"]);
     assert_eq!(tab.captions(), ["Only here.", AWKWARD]);
+    assert_eq!(tab.player.saved_runs()[0].changed_ms, 1_005);
     assert_eq!(tab.player.notice(), None);
 
     tab.update(Playback::redo);

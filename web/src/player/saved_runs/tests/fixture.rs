@@ -1,18 +1,20 @@
-//! The saved runs of format 1 open whole.
-
-use std::collections::BTreeMap;
+//! The saved runs of each format open whole. Format 2 is tested in `captions`.
 
 use super::{BrowserTab, Memory};
 use crate::player::Playback;
 
-const STORAGE: &str = include_str!("../../../../../fixtures/saved-run-1/local-storage.json");
+const FORMAT_1: &str = include_str!("../../../../../fixtures/saved-run-1/local-storage.json");
+const FORMAT_3: &str = include_str!("../../../../../fixtures/saved-run-3/local-storage.json");
+
+fn with_storage(json: &str) -> BrowserTab {
+    let local = Memory::new();
+    local.items.replace(serde_json::from_str(json).unwrap());
+    BrowserTab::open(local, Memory::new())
+}
 
 #[test]
 fn the_saved_runs_of_format_1_open_whole() {
-    let local = Memory::new();
-    let items: BTreeMap<String, String> = serde_json::from_str(STORAGE).unwrap();
-    local.items.replace(items);
-    let tab = BrowserTab::open(local, Memory::new());
+    let tab = with_storage(FORMAT_1);
     assert_eq!(
         tab.titles(),
         ["Zürich & 100%", "Lease reads with a slow clock"]
@@ -44,4 +46,38 @@ fn the_saved_runs_of_format_1_open_whole() {
     tab.update(|playback| playback.switch_branch(0));
     assert_eq!(tab.actions(), ["write x=\"a b\"", "crash 1"]);
     assert_eq!(tab.player.with(|run, _| run.frontier()), 140);
+}
+
+#[test]
+fn a_branch_that_format_1_had_evicted_is_back() {
+    let tab = with_storage(&FORMAT_1.replace("evicted=0", "evicted=1"));
+    tab.open_saved(0);
+    assert_eq!(tab.branch_names(), ["original", "Crash: S2", "Pause: S3"]);
+}
+
+#[test]
+fn the_saved_runs_of_format_3_open_whole() {
+    let tab = with_storage(FORMAT_3);
+    let runs = tab.player.saved_runs();
+    assert_eq!(runs[0].name, "Friday’s talk");
+    assert_eq!(runs[1].winning_moves, Some(2));
+    assert_eq!(runs[1].challenge, "challenge-two-leaders");
+
+    tab.open_saved(1);
+    assert_eq!(tab.actions(), ["isolate 1", "campaign 2"]);
+    assert_eq!(tab.player.notice(), None);
+
+    tab.open_saved(0);
+    assert_eq!(tab.player.notice(), None);
+    let draft = tab.player.draft().unwrap();
+    assert_eq!((&*draft.edited, draft.is_from_file), ("servers 7\n", true));
+    assert_eq!(tab.actions(), ["crash 1", "restart 1"]);
+    assert_eq!(tab.captions(), ["Früh & 100%.", "S1 is down."]);
+
+    tab.update(|playback| playback.switch_branch(1));
+    assert_eq!(tab.actions(), ["crash 2"]);
+    assert_eq!(tab.captions(), ["Früh & 100%."]);
+    tab.update(Playback::undo);
+    tab.update(Playback::undo);
+    assert!(tab.captions().is_empty());
 }

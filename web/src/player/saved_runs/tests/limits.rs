@@ -1,16 +1,8 @@
-//! Nothing goes silently when a limit is reached, or the storage fails.
-
-use raftworks_view::app::branches::MAX_BRANCHES;
-use raftworks_view::app::branches::list::removal_notice;
+//! What is stored stays when a limit is reached or the storage fails, and the user is told.
 
 use super::BrowserTab;
 use crate::platform::Storage;
-use crate::player::{Loss, MAX_RUNS};
-
-fn alert(tab: &BrowserTab) -> Option<(Loss, String)> {
-    let alert = tab.player.alert()?;
-    Some((alert.loss, alert.run.title))
-}
+use crate::player::{Loss, NoRoom, Playback};
 
 fn with_runs(count: usize) -> BrowserTab {
     let tab = BrowserTab::new();
@@ -21,52 +13,64 @@ fn with_runs(count: usize) -> BrowserTab {
 }
 
 #[test]
-fn the_oldest_run_is_named_and_can_be_kept() {
-    let tab = with_runs(MAX_RUNS);
-    assert_eq!(alert(&tab), None);
-    tab.write_scenario("New");
-    let tab = tab.reload();
-    assert_eq!(alert(&tab), Some((Loss::Evicted, "0".to_owned())));
+fn there_is_no_limit_on_the_number_of_runs_and_a_save_reads_no_other() {
+    let tab = with_runs(300);
+    assert_eq!((tab.titles().len(), tab.alert()), (300, None));
 
-    tab.player.keep_alerted_run();
-    assert_eq!(alert(&tab), Some((Loss::Evicted, "1".to_owned())));
-    let titles = tab.titles();
-    assert_eq!(
-        (titles.len(), &titles[..2]),
-        (MAX_RUNS, &["0".into(), "New".into()][..])
-    );
+    tab.local.reads.set(0);
+    tab.act("crash 1");
+    assert!(tab.local.reads.get() < 5, "{}", tab.local.reads.get());
+    assert_eq!(tab.titles().len(), 301);
 }
 
 #[test]
-fn a_run_that_another_tab_shows_is_not_evicted() {
-    let tab = with_runs(MAX_RUNS);
-    let other = tab.another_tab();
-    other.open_saved(MAX_RUNS - 1);
-    tab.write_scenario("New");
-    assert_eq!(alert(&tab), Some((Loss::Evicted, "1".to_owned())));
-}
-
-#[test]
-fn a_page_that_is_closing_evicts_nothing() {
-    let tab = with_runs(MAX_RUNS);
-    tab.player.open_text("servers 3").unwrap();
-    assert_eq!(tab.restart().titles().len(), MAX_RUNS + 1);
-}
-
-#[test]
-fn runs_take_at_most_two_megabytes() {
+fn at_two_megabytes_saving_waits_until_the_user_makes_room() {
     let tab = BrowserTab::new();
     for title in ["A", "B", "C", "D"] {
         tab.write_scenario(title);
         tab.edit(&"x".repeat(300_000));
         assert!(2 * tab.local.chars() <= 2_000_000);
     }
-    assert_eq!(tab.titles(), ["D", "C", "B"]);
-    assert_eq!(alert(&tab), Some((Loss::Evicted, "A".to_owned())));
+    let draft_sizes = |tab: &BrowserTab| tab.saved(|tab| tab.draft().map(|draft| draft.len()));
+    let whole = Some(300_000);
+    assert_eq!(draft_sizes(&tab), [None, whole, whole, whole]);
+    let not_saved = (Loss::NotSaved(NoRoom::Limit), "D".to_owned());
+    assert_eq!(tab.alert(), Some(not_saved));
 
-    tab.edit(&"x".repeat(1_000_000));
+    tab.player.dismiss_alert();
+    tab.act("crash 1");
+    assert_eq!((tab.alert(), tab.player.unsaved_runs().len()), (None, 1));
+
+    tab.player.delete_saved_run(tab.player.saved_runs()[3].key);
     assert_eq!(tab.titles(), ["D", "C", "B"]);
-    assert_eq!(alert(&tab), Some((Loss::NotSaved, "D".to_owned())));
+    assert_eq!(draft_sizes(&tab), [whole; 3]);
+    assert!(tab.player.unsaved_runs().is_empty());
+
+    // The deleted run does not push another out either.
+    tab.player.keep_alerted_run();
+    assert_eq!(tab.titles(), ["D", "C", "B"]);
+    assert_eq!(tab.alert().unwrap().0, Loss::NotSaved(NoRoom::Limit));
+}
+
+#[test]
+fn all_work_that_found_no_room_is_saved_later_and_once() {
+    let tab = with_runs(1);
+    tab.local.quota.set(tab.local.chars());
+    for number in 1..=25 {
+        tab.write_scenario(&number.to_string());
+        tab.play_edited("servers 3", "servers 5");
+        tab.player.dismiss_alert();
+    }
+    tab.update(Playback::undo);
+
+    let tab = tab.reload();
+    assert_eq!(tab.player.unsaved_runs().len(), 25);
+    tab.local.quota.set(usize::MAX);
+    tab.player.save();
+    assert_eq!((tab.titles().len(), tab.alert()), (26, None));
+    let texts = tab.saved(|tab| tab.player.scenario_text());
+    let edited = texts.iter().filter(|text| text.contains("servers 5"));
+    assert_eq!(edited.count(), 24);
 }
 
 #[test]
@@ -77,42 +81,26 @@ fn full_storage_costs_no_other_run_and_offers_this_one() {
     tab.act("crash 2");
     assert_eq!(tab.titles(), ["1", "0"]);
     let offered = tab.player.alert().unwrap();
-    assert_eq!(offered.loss, Loss::NotSaved);
+    assert_eq!(offered.loss, Loss::NotSaved(NoRoom::Browser));
     assert_eq!(offered.run.document().unwrap().branch.actions.len(), 2);
 
     let tab = tab.reload();
     assert_eq!(tab.actions(), ["crash 1", "crash 2"]);
     tab.local.quota.set(usize::MAX);
     tab.player.save();
-    assert_eq!((tab.titles().len(), alert(&tab)), (3, None));
-}
-
-#[test]
-fn runs_yield_to_other_work_only_if_that_helps() {
-    let tab = with_runs(3);
-    tab.local.quota.set(tab.local.chars());
-    let write = |chars: usize| {
-        let write = || tab.local.set("code", &"x".repeat(chars));
-        tab.player.make_room(&write)
-    };
-
-    assert!(!write(100_000));
-    assert_eq!((tab.titles().len(), alert(&tab)), (3, None));
-    assert!(write(100));
-    assert_eq!(tab.titles(), ["2", "1"]);
-    assert_eq!(alert(&tab), Some((Loss::Yielded, "0".to_owned())));
+    assert_eq!((tab.titles().len(), tab.alert()), (3, None));
 }
 
 #[test]
 fn a_damaged_run_is_reported_and_leaves_the_others() {
     let tab = with_runs(2);
-    let damaged = tab.player.saved_runs()[0].clone();
-    let key = format!("raftworks-run-{}", damaged.key);
-    let text = &damaged.text[..damaged.text.len() - 9];
+    let key = format!("raftworks-run-{}", tab.player.saved_runs()[0].key);
+    let whole = tab.local.get(&key).unwrap();
+    let text = &whole[..whole.len() - 9];
     tab.local.set(&key, text);
 
     tab.open_saved(0);
-    assert_eq!(alert(&tab), Some((Loss::Damaged, "1".to_owned())));
+    assert_eq!(tab.alert(), Some((Loss::Damaged, "1".to_owned())));
     assert_eq!(tab.local.get(&key).unwrap(), text);
     tab.open_saved(1);
     assert!(tab.player.scenario_text().contains("\"0\""));
@@ -130,29 +118,6 @@ fn a_damaged_session_costs_only_the_run_concerned() {
 
     let tab = BrowserTab::open(tab.local, tab.session);
     assert!(tab.player.scenario_text().contains("Mine"));
-    assert_eq!(alert(&tab).unwrap().0, Loss::Damaged);
+    assert_eq!(tab.alert().unwrap().0, Loss::Damaged);
     assert_eq!(tab.titles().len(), 2);
-}
-
-#[test]
-fn the_oldest_branch_is_named_and_can_be_kept() {
-    let tab = BrowserTab::new();
-    let notice = |tab: &BrowserTab| {
-        tab.player
-            .read(|playback| removal_notice(&playback.work.tree))
-    };
-    for _ in 0..MAX_BRANCHES {
-        assert_eq!(notice(&tab), None);
-        tab.player.update(|playback| playback.step_by(-1));
-        tab.act("crash 1");
-    }
-
-    let tab = tab.reload();
-    assert_eq!(
-        notice(&tab).unwrap().replace('\u{a0}', " "),
-        "The branch “original” was removed, because a run holds 100 branches."
-    );
-    tab.update(|playback| playback.work.tree.take_back());
-    assert_eq!(tab.branch_names().len(), MAX_BRANCHES);
-    assert_eq!(tab.branch_names().last().unwrap(), "original");
 }

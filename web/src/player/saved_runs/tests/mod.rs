@@ -1,8 +1,12 @@
 //! Tests of saving, in a browser that is only its two storages.
 
+mod branches;
 mod captions;
+mod challenges;
+mod editor;
 mod fixture;
 mod limits;
+mod operations;
 mod reload;
 mod tabs;
 
@@ -16,12 +20,14 @@ use raftworks_view::app::state::Tab;
 use raftworks_view::editor::draft::Edits;
 
 use crate::platform::Storage;
-use crate::player::{Playback, Player};
+use crate::player::{Loss, Playback, Player};
 
 /// A storage that holds `quota` characters.
 struct Memory {
     items: RefCell<BTreeMap<String, String>>,
     quota: Cell<usize>,
+    /// Number of values that have been read.
+    reads: Cell<usize>,
 }
 
 impl Memory {
@@ -29,6 +35,7 @@ impl Memory {
         Rc::new(Memory {
             items: RefCell::default(),
             quota: Cell::new(5_000_000),
+            reads: Cell::default(),
         })
     }
 
@@ -40,6 +47,7 @@ impl Memory {
 
 impl Storage for Memory {
     fn get(&self, key: &str) -> Option<String> {
+        self.reads.update(|reads| reads + 1);
         self.items.borrow().get(key).cloned()
     }
 
@@ -125,8 +133,23 @@ impl BrowserTab {
         self.player.set_draft(Some(Edits {
             original: self.player.scenario_text(),
             edited: text.to_owned(),
+            is_from_file: false,
         }));
         self.player.save();
+    }
+
+    /// Changes the run's text in the editor, and presses Play scenario.
+    fn play_edited(&self, from: &str, to: &str) {
+        let text = self.player.run_text().replace(from, to);
+        self.edit(&text);
+        self.player.set_draft(None);
+        self.player.open_edited_text(&text).unwrap();
+        self.player.save();
+    }
+
+    fn alert(&self) -> Option<(Loss, String)> {
+        let alert = self.player.alert()?;
+        Some((alert.loss, alert.run.header.title))
     }
 
     fn draft(&self) -> Option<String> {
@@ -150,13 +173,23 @@ impl BrowserTab {
 
     /// Returns the titles of the saved runs, the most recent first.
     fn titles(&self) -> Vec<String> {
-        self.player.on_other_tab_change();
+        self.player.on_other_tab_change(None);
         let runs = self.player.saved_runs();
         runs.iter().map(|run| run.title.clone()).collect()
     }
 
+    /// Returns what `describe` says of each saved run, once it is open in another browser tab.
+    fn saved<T>(&self, describe: impl Fn(&BrowserTab) -> T) -> Vec<T> {
+        let tab = self.another_tab();
+        let open = |index| {
+            tab.open_saved(index);
+            describe(&tab)
+        };
+        (0..tab.titles().len()).map(open).collect()
+    }
+
     fn open_saved(&self, index: usize) {
-        self.player.on_other_tab_change();
+        self.player.on_other_tab_change(None);
         let key = self.player.saved_runs()[index].key;
         self.player.open_saved_run(key);
         self.player.save();
@@ -181,14 +214,8 @@ impl BrowserTab {
     fn screen(&self) -> String {
         assert_eq!(self.player.tab(), Tab::Explore);
         let runs = self.player.saved_runs();
-        let runs: Vec<_> = runs
-            .iter()
-            .map(|run| (&run.title, &run.last_action))
-            .collect();
-        let alert = self
-            .player
-            .alert()
-            .map(|alert| (alert.loss, alert.run.title));
+        let runs: Vec<_> = runs.iter().map(|run| (&run.title, &run.summary)).collect();
+        let alert = self.alert();
 
         self.player.read(|playback| {
             let run = playback.run();

@@ -1,158 +1,11 @@
 //! A reload changes nothing, and Back loses nothing.
 
-use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
 use raftworks_view::app::document::RunDocument;
 use raftworks_view::app::state::Tab;
 
 use super::BrowserTab;
+use super::operations::COMMANDS;
 use crate::player::{Playback, Player};
-
-const COMMANDS: [&str; 7] = [
-    "crash leader",
-    "crash 2",
-    "restart down",
-    "write x=\"a & b=%\"",
-    "partition 1 2 | rest",
-    "cut 1 -> 2; cut 2 -> 1",
-    "set all -> all loss 0%; resume 3; heal; restart 2",
-];
-
-#[derive(Clone, Debug)]
-enum Operation {
-    Act(&'static str),
-    Play(u64),
-    Rewind(u64),
-    StepBack,
-    Toggle,
-    Undo,
-    Redo,
-    SwitchBranch(u32),
-    DeleteBranch(u32),
-    KeepBranch,
-    NewCluster,
-    OpenScenario(&'static str),
-    OpenText,
-    OpenLink,
-    OpenSaved(usize),
-    DeleteSaved(usize),
-    Restart,
-    Edit(u8),
-    Back(usize),
-}
-
-fn operation() -> impl Strategy<Value = Operation> {
-    let scenario = prop::sample::select(&["slow-clock", "challenge-two-leaders"][..]);
-    prop_oneof![
-        8 => prop::sample::select(&COMMANDS[..]).prop_map(Operation::Act),
-        5 => (1..400_u64).prop_map(Operation::Play),
-        4 => (1..400_u64).prop_map(Operation::Rewind),
-        1 => Just(Operation::StepBack),
-        1 => Just(Operation::Toggle),
-        5 => Just(Operation::Undo),
-        4 => Just(Operation::Redo),
-        3 => (0..3_u32).prop_map(Operation::SwitchBranch),
-        1 => (0..3_u32).prop_map(Operation::DeleteBranch),
-        1 => Just(Operation::KeepBranch),
-        1 => Just(Operation::NewCluster),
-        1 => scenario.prop_map(Operation::OpenScenario),
-        1 => Just(Operation::OpenText),
-        1 => Just(Operation::OpenLink),
-        1 => (0..3_usize).prop_map(Operation::OpenSaved),
-        1 => (0..3_usize).prop_map(Operation::DeleteSaved),
-        1 => Just(Operation::Restart),
-        2 => any::<u8>().prop_map(Operation::Edit),
-        2 => (1..6_usize).prop_map(Operation::Back),
-    ]
-}
-
-fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]) {
-    let player = &tab.player;
-    let saved_key = |index: usize| player.saved_runs().get(index).map(|run| run.key);
-    match *operation {
-        Operation::Act(command) => {
-            tab.act(command);
-            player.update(|playback| playback.resume_after_action(false));
-        }
-        Operation::Play(ms) => tab.skip_ms(ms),
-        Operation::Rewind(ms) => {
-            player.seek_time(player.playhead().time_us.saturating_sub(1_000 * ms));
-        }
-        Operation::StepBack => player.update(|playback| playback.step_by(-1)),
-        // In a challenge, the button plays toward a stop, which is no part of the run.
-        Operation::Toggle if player.is_challenge() => {}
-        Operation::Toggle if player.is_playing() => player.pause(),
-        Operation::Toggle => player.play(),
-        Operation::Undo => player.update(Playback::undo),
-        Operation::Redo => player.update(Playback::redo),
-        Operation::SwitchBranch(id) => player.update(|playback| playback.switch_branch(id)),
-        Operation::DeleteBranch(id) => player.update(|playback| playback.work.tree.delete(id)),
-        Operation::KeepBranch => player.update(|playback| playback.work.tree.take_back()),
-        Operation::NewCluster => player.open_new_cluster(3),
-        Operation::OpenScenario(key) => player.open_scenario(key),
-        Operation::OpenText => tab.write_scenario("Mine, 100% & “é”"),
-        Operation::OpenLink => {
-            let link = "v=2&text=servers+4&at=20&do=10+at+1ms+crash+4&do=60+at+900ms+restart+4";
-            player.open_link(link).unwrap();
-        }
-        Operation::OpenSaved(index) => {
-            if let Some(key) = saved_key(index) {
-                player.open_saved_run(key);
-            }
-        }
-        Operation::DeleteSaved(index) => {
-            if let Some(key) = saved_key(index) {
-                player.delete_saved_run(key);
-            }
-        }
-        Operation::Restart => player.restart(Some(7)),
-        Operation::Edit(number) => tab.edit(&format!("servers {number} # \u{e9}\n\tnot valid&")),
-        Operation::Back(entries) => tab.go_to(&history[history.len().saturating_sub(entries)]),
-    }
-    player.resume_replay();
-    player.save();
-}
-
-/// Returns the screen after each operation, and then along the whole way back through Undo.
-fn screens(operations: &[Operation], reloads: &[usize]) -> Vec<String> {
-    let mut tab = BrowserTab::new();
-    let mut history = vec![tab.history_entry()];
-    let mut screens = Vec::new();
-
-    let way_back = std::iter::repeat_n(&Operation::Undo, 8);
-    for (index, operation) in operations.iter().chain(way_back).enumerate() {
-        perform(&tab, operation, &history);
-        history.push(tab.history_entry());
-        if reloads.contains(&index) {
-            tab = tab.reload();
-        }
-        screens.push(tab.screen());
-    }
-    screens
-}
-
-fn check_reloads(cases: u32) {
-    let config = Config {
-        cases,
-        rng_seed: RngSeed::Fixed(126),
-        failure_persistence: None,
-        ..Config::default()
-    };
-    proptest!(config, |(
-        operations in prop::collection::vec(operation(), 30),
-        reloads in prop::collection::vec(0..30_usize, 1..4),
-    )| {
-        let expected = screens(&operations, &[]);
-        for (index, screen) in screens(&operations, &reloads).iter().enumerate() {
-            prop_assert_eq!(screen, &expected[index], "after operation {}", index);
-        }
-    });
-}
-
-#[test]
-fn a_reload_changes_nothing() {
-    check_reloads(15);
-}
 
 /// Returns a tab with a write, a crash and a second write, which is rewound to after the first.
 fn rewound() -> BrowserTab {
@@ -379,8 +232,8 @@ fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
         assert!(RunDocument::decode(&text[..length]).is_none(), "{length}");
     }
     for (valid, damaged) in [
-        ("run=1", "run=2"),
-        ("run=1", "run=3"),
+        ("run=3", "run=1"),
+        ("run=3", "run=4"),
         ("parent=0", "parent=1"),
         ("branch=1", "branch=0"),
         ("current=1", "current=2"),
@@ -392,13 +245,5 @@ fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
             RunDocument::decode(&text.replace(valid, damaged)).is_none(),
             "{damaged}"
         );
-    }
-}
-
-mod slow {
-    #[test]
-    #[ignore = "slow; run by `cargo xtask test --full`"]
-    fn a_reload_changes_nothing_in_many_sessions() {
-        super::check_reloads(150);
     }
 }

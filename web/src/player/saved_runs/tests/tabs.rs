@@ -5,13 +5,7 @@ use crate::player::{Loss, Playback};
 
 /// Returns the actions of every saved run, in a fixed order.
 fn saved_actions(tab: &BrowserTab) -> Vec<String> {
-    let tab = tab.another_tab();
-    let mut all: Vec<String> = (0..tab.titles().len())
-        .map(|index| {
-            tab.open_saved(index);
-            tab.actions().join(", ")
-        })
-        .collect();
+    let mut all = tab.saved(|tab| tab.actions().join(", "));
     all.sort();
     all
 }
@@ -34,7 +28,7 @@ fn only_a_run_that_the_user_has_changed_is_listed() {
     assert_eq!(tab.titles(), ["Mine", "My cluster"]);
     assert!(
         tab.player.saved_runs()[1]
-            .last_action
+            .summary
             .starts_with("Crash: S2 at 0.")
     );
     assert!(tab.player.read(Playback::is_fresh));
@@ -119,10 +113,85 @@ fn a_deletion_can_be_taken_back_and_spares_the_open_run() {
     let tab = tab.reload();
     assert_eq!(tab.titles(), ["C"]);
 
-    let alert = tab.player.alert().unwrap();
-    assert_eq!((alert.loss, alert.run.title.as_str()), (Loss::Deleted, "A"));
+    assert_eq!(tab.alert(), Some((Loss::Deleted, "A".to_owned())));
     tab.player.keep_alerted_run();
     tab.player.dismiss_alert();
     assert_eq!(tab.player.alert(), None);
     assert_eq!(tab.restart().titles(), ["C", "A"]);
+}
+
+#[test]
+fn a_run_that_another_tab_shows_is_deleted_until_it_is_kept_or_changed() {
+    let shown = BrowserTab::new();
+    shown.act("crash 1");
+    let other = shown.another_tab();
+    let delete = || {
+        other.titles();
+        other
+            .player
+            .delete_saved_run(other.player.saved_runs()[0].key);
+        shown.skip_ms(100);
+        shown.player.save();
+        assert!(shown.titles().is_empty());
+        assert_eq!(other.alert().unwrap().0, Loss::Deleted);
+        assert_eq!(shown.alert().unwrap().0, Loss::Removed);
+    };
+
+    delete();
+    shown.player.keep_alerted_run();
+    other.player.keep_alerted_run();
+    assert_eq!(saved_actions(&shown), ["crash 1"]);
+    assert_eq!((shown.alert(), other.alert()), (None, None));
+
+    shown.player.save();
+    delete();
+    shown.act("crash 2");
+    assert_eq!(saved_actions(&shown), ["crash 1, crash 2"]);
+    assert_eq!(shown.alert(), None);
+}
+
+#[test]
+fn a_name_changes_only_the_list_and_outlasts_changes_in_any_tab() {
+    let first = BrowserTab::new();
+    first.write_scenario("Mine");
+    first.player.open_new_cluster(3);
+    first.act("crash 1");
+    let second = first.another_tab();
+    let key = second.player.saved_runs()[1].key;
+    let name = "100% <b>&name=é, \"x\".";
+    second.player.rename_saved_run(key, name).unwrap();
+    assert_eq!(second.titles(), ["My cluster", "Mine"]);
+
+    first.update(Playback::undo);
+    first.update(Playback::undo);
+    first.play_edited("servers 3", "servers 5");
+    first.act("crash 2");
+    let tab = first.restart();
+    let runs = tab.player.saved_runs();
+    assert_eq!((runs.len(), runs[0].name.as_str()), (2, name));
+    assert_eq!(runs[0].title, "Mine");
+}
+
+#[test]
+fn a_summary_names_the_first_faults() {
+    let summary = |tab: &BrowserTab| tab.player.saved_runs()[0].summary.replace('\u{a0}', " ");
+    let tab = BrowserTab::new();
+    for command in ["write x=4", "partition 1 2 | rest", "crash 3", "heal"] {
+        tab.skip_ms(100);
+        tab.act(command);
+    }
+    tab.player.seek_time(2_000_000);
+    tab.act("write x=5");
+    let faults = summary(&tab);
+    assert!(faults.starts_with("Partition at 0.7"), "{faults}");
+    assert!(faults.contains(" · Crash: S3 at 0.8"), "{faults}");
+    assert!(faults.ends_with("last: Write x = 5 at 2.000 s"), "{faults}");
+
+    let text = "servers 3\nat 1s write a=1\nat 2s crash leader\n";
+    tab.player.open_text(text).unwrap();
+    tab.caption("Two\nlines");
+    assert_eq!(
+        summary(&tab),
+        "3 servers · at 2s crash leader · “Two lines”"
+    );
 }

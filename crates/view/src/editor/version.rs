@@ -1,0 +1,91 @@
+//! Decides whether the editor's text is a new version of its run, or another piece of work.
+//!
+//! A new version overwrites the saved run, so any doubt makes the text another piece of work.
+
+use std::collections::BTreeSet;
+
+use raftworks_scenario::{Directive, Scenario, Schedule, lines};
+
+/// Returns whether `edited` has the title of `stored`, at least half of its lines, and all of its
+/// saved actions and captions.
+///
+/// ```
+/// use raftworks_view::editor::version::is_new_version;
+///
+/// let stored = "servers 3\nat 1s crash leader\n";
+/// assert!(is_new_version(stored, "servers 5\nat 1s crash leader\n"));
+/// assert!(!is_new_version(stored, "servers 5\nat 1s partition 1 | rest\n"));
+/// ```
+pub fn is_new_version(stored: &str, edited: &str) -> bool {
+    let (Ok(old), Ok(new)) = (Scenario::parse(stored), Scenario::parse(edited)) else {
+        return false;
+    };
+    old.title == new.title
+        && keeps_half_of_the_lines(stored, edited)
+        && is_subsequence(saved_actions(&old), saved_actions(&new))
+        && is_subsequence(old.captions.iter(), new.captions.iter())
+}
+
+fn keeps_half_of_the_lines(stored: &str, edited: &str) -> bool {
+    let mut edited_lines = BTreeSet::new();
+    edited_lines.extend(nonblank_lines(edited));
+    let kept = nonblank_lines(stored).filter(|line| edited_lines.contains(line));
+    2 * kept.count() >= nonblank_lines(stored).count()
+}
+
+fn nonblank_lines(text: &str) -> impl Iterator<Item = &str> {
+    lines(text).map(str::trim).filter(|line| !line.is_empty())
+}
+
+fn saved_actions(scenario: &Scenario) -> impl Iterator<Item = (&Schedule, &Directive)> {
+    let steps = scenario.steps.iter();
+    steps
+        .filter(|step| matches!(step.when, Schedule::Saved { .. }))
+        .map(|step| (&step.when, &step.directive))
+}
+
+fn is_subsequence<T: PartialEq>(
+    mut part: impl Iterator<Item = T>,
+    mut whole: impl Iterator<Item = T>,
+) -> bool {
+    part.all(|wanted| whole.any(|item| item == wanted))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const STORED: &str = "title \"Talk\"\nservers 3\nseed 2\nuntil 5s\n\n\
+                          at 1s event 90 crash 2\nat 2s event 120 caption \"Now\"\n";
+
+    #[test]
+    fn a_new_version_has_the_title_the_actions_and_the_captions() {
+        for (from, to, expected) in [
+            ("servers 3", "servers 5", true),
+            ("seed 2\n", "seed 2\nloss 1%\nat 3s heal\n", true),
+            (
+                "at 1s event 90 crash 2",
+                "at 1000ms  event 90 crash S2",
+                true,
+            ),
+            ("\n", "\r\n", true),
+            ("Talk", "Talk 2", false),
+            ("title \"Talk\"", "", false),
+            ("crash 2", "crash 3", false),
+            ("at 1s event 90 crash 2", "", false),
+            ("Now", "Later", false),
+            ("at 2s", "# at 2s", false),
+        ] {
+            let edited = STORED.replace(from, to);
+            Scenario::parse(&edited).unwrap();
+            assert_eq!(is_new_version(STORED, &edited), expected, "{edited}");
+        }
+    }
+
+    #[test]
+    fn a_new_version_keeps_at_least_half_of_the_lines() {
+        let stored = "servers 3\n\n\n\nseed 2\nuntil 5s\nloss 1%\n";
+        assert!(is_new_version(stored, "  servers 3\nseed 2\n"));
+        assert!(!is_new_version(stored, "servers 3\n\n\n\nseed 9\n"));
+    }
+}
