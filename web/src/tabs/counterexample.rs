@@ -98,6 +98,8 @@ struct CounterexampleCache {
 #[derive(Clone, Copy, PartialEq)]
 struct CacheKey {
     generation: u64,
+    /// An action can avert a failure that the analysis has found by simulating ahead.
+    actions: usize,
     violations: usize,
     /// Whether a run in which a rule was disabled has reached the end of its scenario.
     is_over: bool,
@@ -114,6 +116,7 @@ impl CounterexampleCache {
         let until = run.scenario().until;
         let key = CacheKey {
             generation: player.generation(),
+            actions: run.actions().len(),
             violations: latest.violations().len(),
             is_over: !latest.ever_disabled_rules().is_empty()
                 && latest.next_time().is_some_and(|next| next > until),

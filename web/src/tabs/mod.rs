@@ -19,7 +19,10 @@ use crate::player::{Playback, Player};
 /// from an earlier page.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
-    player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
+    player.update(|playback| {
+        playback.prompts.is_interactive = tab == Tab::Learn;
+        playback.prompts.shows_description = tab == Tab::BreakIt;
+    });
     player.resume_replay();
 
     let is_first_visit = player.update(Playback::mark_visited);

@@ -70,7 +70,8 @@ impl RuleStory {
         }
     }
 
-    fn new(mut scenario: Scenario) -> RuleStory {
+    /// Returns the story of `scenario` as it is.
+    pub fn new(mut scenario: Scenario) -> RuleStory {
         let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
         run.seek_time(scenario.until);
         let failure = failure_event(&run);
@@ -101,10 +102,15 @@ impl RuleStory {
     }
 }
 
+/// Returns the rule that was enabled again to make the scenario `text`.
+pub fn enabled_rule(text: &str) -> Option<Rule> {
+    Rule::find(text.strip_prefix(REPAIR_COMMENT)?.lines().next()?)
+}
+
 /// Returns the rule that has repaired the scenario `text`, if `run` plays that unchanged and nothing
 /// has gone wrong.
 pub fn repaired_rule(text: &str, run: &Run) -> Option<Rule> {
-    let rule = Rule::find(text.strip_prefix(REPAIR_COMMENT)?.lines().next()?)?;
+    let rule = enabled_rule(text)?;
     let holds = run.seed() == run.scenario().seed
         && run.actions().is_empty()
         && run.latest().violations().is_empty()

@@ -1,7 +1,7 @@
-//! Decides which of the user's actions stop a scenario's script.
+//! Decides which of the user's actions stop a scenario's script, and returns to the script.
 //!
-//! A caption describes the run that its author saw. Even one write shifts the index of every later
-//! entry, so the script stops before it says something false.
+//! A caption, like the story of a rule's example, describes the run that its author saw. Even one
+//! write shifts the index of every later entry, so the script stops before it says something false.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind};
@@ -15,11 +15,41 @@ use super::Playback;
 const MAX_LOOK_AHEAD_EVENTS: u32 = 20_000;
 
 impl Playback {
+    /// Returns the moment at which the user stopped the script, which may lie after the playhead.
+    pub fn takeover(&self) -> Option<u64> {
+        // A link can bring actions without a `take-over`, and those change an example too.
+        let is_example = self.is_example();
+        let mut actions = self.run.actions().iter();
+        let first = actions.find(|recorded| is_example || recorded.action == Action::TakeOver)?;
+        Some(first.number)
+    }
+
+    /// Returns whether the user has stopped the script before the playhead.
+    pub fn is_taken_over(&self) -> bool {
+        self.takeover()
+            .is_some_and(|moment| moment < self.run.moment())
+    }
+
+    /// Undoes the user's actions since the [takeover](Playback::takeover), and rewinds to it.
+    /// Returns `false` if there is none.
+    pub fn undo_takeover(&mut self) -> bool {
+        let Some(moment) = self.takeover() else {
+            return false;
+        };
+        self.undo_since(moment);
+        true
+    }
+
     /// Returns whether the script must stop before `action` is performed at the playhead.
     pub(super) fn takes_over(&self, action: &Action) -> bool {
         let world = self.run.world();
         if *action == Action::TakeOver {
             return false;
+        }
+
+        // An example's story goes on after the last step of its script.
+        if self.is_example() {
+            return !self.is_taken_over();
         }
 
         // At a chapter's last caption, only the caption is left to stop.
@@ -38,6 +68,11 @@ impl Playback {
             return is_narrated(&self.run) && is_caption_ahead(world);
         }
         true
+    }
+
+    /// Returns whether the text on screen tells the story of the whole run.
+    fn is_example(&self) -> bool {
+        self.prompts.shows_description && !self.run.scenario().description.is_empty()
     }
 }
 
@@ -93,9 +128,11 @@ fn is_caption_ahead(world: &ScenarioWorld) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_labs::security::THREATS;
     use raftworks_scenario::parse_action;
-    use raftworks_sim::ServerId;
+    use raftworks_sim::{PROTECTIONS, Rule, ServerId};
     use raftworks_view::app::commands::{UiCommand, context_commands};
+    use raftworks_view::explain::narration::{Audience, CaptionSource, narration};
     use raftworks_view::scenarios::ScenarioCategory;
     use raftworks_view::selection::Selection;
 
@@ -152,6 +189,32 @@ mod tests {
             player.update(Playback::redo);
             assert!(is_script_stopped(player), "{step}");
         });
+    }
+
+    #[test]
+    fn any_action_pauses_the_example_of_a_rule_until_it_is_undone() {
+        for rule in Rule::all() {
+            let player = Player::new();
+            player.update(|playback| playback.prompts.shows_description = true);
+            player
+                .open_text(scenarios::rule_examples::example(rule))
+                .unwrap();
+
+            // The script has yet to start, and then has ended.
+            for time_us in [1, player.with(|run, _| run.scenario().until.0)] {
+                player.seek_time(time_us);
+                let before = digest(&player);
+                for line in ["write q=1", "switch pre-vote on", "pause 2"] {
+                    let case = format!("{}: {line} at {time_us}", rule.name());
+                    act(&player, line);
+                    assert!(player.read(Playback::is_taken_over), "{case}");
+                    assert!(is_script_stopped(&player), "{case}");
+                    assert!(player.update(Playback::undo_takeover), "{case}");
+                    assert_eq!(player.read(Playback::takeover), None, "{case}");
+                    assert_eq!(digest(&player), before, "{case}");
+                }
+            }
+        }
     }
 
     #[test]
@@ -224,6 +287,33 @@ mod tests {
 
     mod slow {
         use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn no_caption_of_an_attack_outlasts_an_action() {
+            let is_scripted = |player: &Player| {
+                let caption = |run: &_, playhead| narration(run, playhead, Audience::Explorer);
+                player.with(caption).source == CaptionSource::Scenario
+            };
+
+            for &threat in THREATS {
+                let scenario = threat.scenario(PROTECTIONS[0]).unwrap();
+                for line in ["write q=1", "pause 2"] {
+                    let name = format!("{}: {line}", threat.name());
+                    let player = Player::new();
+                    player.open_in_current_tab(scenario.clone());
+                    player.update(|playback| playback.seek_step_number(1));
+                    assert!(is_scripted(&player), "{name}");
+
+                    act(&player, line);
+                    assert!(!is_scripted(&player), "{name}");
+                    assert!(!player.read(Playback::step_position).has_next, "{name}");
+
+                    player.update(Playback::undo);
+                    assert!(is_scripted(&player), "{name}");
+                }
+            }
+        }
 
         #[test]
         #[ignore = "slow; run by `cargo xtask test --full`"]

@@ -1,20 +1,21 @@
 //! The "Break it" tab: disables one of Raft's rules to show the failure that it prevents.
 //!
 //! Each rule has a handwritten scenario that fails without it, which plays in the tab's own run.
+//! Like a chapter, it pauses when the user acts, and the cluster's status replaces its story.
 
 mod rule_list;
 mod rule_search;
 
 use std::rc::Rc;
 
-use raftworks_scenario::Run;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::Rule;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::explain::counterexample::{Counterexample, CounterexampleStep};
 use raftworks_view::explain::rule_story::{
-    RuleStory, forbidden_step, prevented_step, repaired_rule,
+    RuleStory, enabled_rule, forbidden_step, prevented_step, repaired_rule,
 };
 use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::join_sentences;
@@ -45,24 +46,33 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
 struct BreakItView {
     disabled_rules: Vec<Rule>,
     /// The rule that the user has enabled again, for a second run of its scenario.
+    enabled_rule: Option<Rule>,
+    /// That rule, if the second run is unchanged and nothing has gone wrong in it.
     repaired_rule: Option<Rule>,
-    title: String,
-    description: String,
+    /// The title and the description, unless the run differs from the one that they describe.
+    story: Option<(String, String)>,
+    /// Whether the user has paused the example. It stays paused if they rewind, because the story
+    /// tells how the run ends.
+    is_paused: bool,
     generation: u64,
     /// Whether playback is heading for a stop, to which the user can skip.
     has_stop: bool,
 }
 
 impl BreakItView {
-    fn new(player: &Player, run: &Run) -> BreakItView {
-        let (title, description) = title_and_description(run);
+    fn new(playback: &Playback, generation: u64) -> BreakItView {
+        let run = playback.run();
+        let text = playback.work.source.text();
+        let is_paused = playback.takeover().is_some();
+        let is_unchanged = !is_paused && run.seed() == run.scenario().seed;
         BreakItView {
             disabled_rules: run.world().disabled_rules(),
-            repaired_rule: player.read(|playback| repaired_rule(playback.work.source.text(), run)),
-            title,
-            description,
-            generation: player.generation(),
-            has_stop: player.read(Playback::has_stop),
+            enabled_rule: enabled_rule(text),
+            repaired_rule: repaired_rule(text, run),
+            story: is_unchanged.then(|| title_and_description(run)),
+            is_paused,
+            generation,
+            has_stop: playback.has_stop(),
         }
     }
 }
@@ -72,7 +82,9 @@ impl BreakItView {
 fn BreakIt(props: &BreakItProps) -> Html {
     let ui = &props.ui;
     let player = &ui.player;
-    let view = use_player(player, |player, run, _| BreakItView::new(player, run));
+    let view = use_player(player, |player, _, _| {
+        player.read(|playback| BreakItView::new(playback, player.generation()))
+    });
 
     let forbidden = use_memo(view.generation, |_| {
         player.with(|run, _| forbidden_step(run))
@@ -87,43 +99,87 @@ fn BreakIt(props: &BreakItProps) -> Html {
         player.with(|run, _| Some(prevented_step(run, rule?)?.sentence))
     });
 
-    if let Some(rule) = view.repaired_rule {
-        return rule_enabled_caption(ui, rule, prevented.as_deref());
-    }
-    if view.disabled_rules.is_empty() {
+    if view.disabled_rules.is_empty() && view.enabled_rule.is_none() && !view.is_paused {
         return html! { <RuleList ..ui.clone() /> };
     }
 
-    let description = forbidden_text.as_deref().unwrap_or(&view.description);
-    let replacement = match &props.counterexample {
-        Some(counterexample) => render_counterexample(player, counterexample),
-        None => html! {
-            <div class="sentence">
-                <h1 class="headline" data-announce={view.title.clone()}>{ with_identifiers(&view.title) }</h1>
-                <p class="more" data-announce={description.to_owned()}>{ with_identifiers(description) }</p>
-            </div>
-        },
+    // Without a replacement, the pane describes the cluster.
+    let replacement = if let Some(rule) = view.repaired_rule {
+        Some(verdict(rule, prevented.as_deref()))
+    } else if let Some(counterexample) = &props.counterexample {
+        Some(render_counterexample(player, counterexample))
+    } else if let Some((title, description)) = &view.story
+        && !view.disabled_rules.is_empty()
+    {
+        let details = forbidden_text.as_deref().unwrap_or(description);
+        Some(story(title, details))
+    } else {
+        None
     };
 
-    let footer = html! {
-        <div class="button-row">
-            if let [rule] = view.disabled_rules[..] {
-                { text_button("pill", "enable-rule", t!("break-it-enable"), on_enable_rule(player, rule)) }
+    html! {
+        <CaptionPane ui={ui.clone()} {replacement} footer={buttons(ui, &view)}>
+            if view.is_paused {
+                <p class="more prompt" data-part="experiment" data-announce={t!("break-it-paused")}>
+                    { t!("break-it-paused") }{ " " }
+                    { text_button("plain", "resume-example", t!("break-it-resume"), ui.update_on_click(resume)) }
+                </p>
             }
-            { another_rule_button(player, "plain") }
-            if view.has_stop {
-                { text_button("plain", "skip", t!("break-it-skip"), ui.update_on_click(Playback::skip)) }
+        </CaptionPane>
+    }
+}
+
+fn story(title: &str, details: &str) -> Html {
+    html! {
+        <div class="sentence">
+            <h1 class="headline" data-announce={title.to_owned()}>{ with_identifiers(title) }</h1>
+            <p class="more" data-announce={details.to_owned()}>{ with_identifiers(details) }</p>
+        </div>
+    }
+}
+
+fn buttons(ui: &UiContext, view: &BreakItView) -> Html {
+    let player = &ui.player;
+    html! {
+        <div class="button-row">
+            if let Some(rule) = view.enabled_rule {
+                { another_rule_button(player, "pill") }
+                { ui.plain_button("disable-again", t!("break-it-disable"), UiCommand::DisableRule(rule)) }
+            } else {
+                if let [rule] = view.disabled_rules[..] {
+                    { text_button("pill", "enable-rule", t!("break-it-enable"), on_enable_rule(player, rule)) }
+                }
+                { another_rule_button(player, "plain") }
+                if view.has_stop {
+                    { text_button("plain", "skip", t!("break-it-skip"), ui.update_on_click(Playback::skip)) }
+                }
             }
             { exit_buttons(ui) }
         </div>
-    };
-    html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+    }
 }
 
 fn describe_if_taken(step: &CounterexampleStep, run: &Run) -> Option<String> {
-    // The step belongs to the unchanged example, from which an action may have led away.
-    let has_happened = step.event < run.moment() && run.actions().is_empty();
-    has_happened.then(|| t!("break-it-forbidden", step = step.sentence))
+    (step.event < run.moment()).then(|| t!("break-it-forbidden", step = step.sentence))
+}
+
+/// Undoes the user's actions, and plays the rest of the example.
+fn resume(playback: &mut Playback) {
+    if !playback.undo_takeover() {
+        return;
+    }
+
+    let run = playback.run();
+    let stop = RuleStory::new(Scenario {
+        seed: run.seed(),
+        ..Scenario::clone(run.scenario())
+    })
+    .stop;
+    if playback.playhead().time_us < stop.time().0 {
+        playback.play_to(stop);
+    } else {
+        playback.pause();
+    }
 }
 
 /// Returns a click handler that plays the scenario with `rule` enabled.
@@ -138,7 +194,7 @@ fn on_enable_rule(player: &Player, rule: Rule) -> Callback<MouseEvent> {
 fn title_and_description(run: &Run) -> (String, String) {
     let count = run.world().disabled_rules().len();
     if count > 1 {
-        // A link or a command can disable more rules. The example's own text may then be false.
+        // A link can disable more rules. The example's own text may then be false.
         return (
             t!("break-it-several", count),
             t!("break-it-several-more").to_owned(),
@@ -152,28 +208,19 @@ fn title_and_description(run: &Run) -> (String, String) {
     )
 }
 
-/// Renders the caption and buttons for the rerun with the rule enabled again.
-fn rule_enabled_caption(ui: &UiContext, rule: Rule, prevented: Option<&str>) -> Html {
+/// Renders the caption of the rerun with the rule enabled again.
+fn verdict(rule: Rule, prevented: Option<&str>) -> Html {
     let details = match prevented {
         Some(step) => t!("break-it-prevented", step),
         None => describe::rule_text(rule).sentence.to_owned(),
     };
     let spoken = join_sentences(&[t!("break-it-holds"), &details]);
-    let replacement = html! {
+    html! {
         <div class="sentence" data-part="with-the-rule" data-announce={spoken}>
             <h1 class="headline">{ t!("break-it-holds") }</h1>
             <p class="more">{ with_identifiers(&details) }</p>
         </div>
-    };
-
-    let footer = html! {
-        <div class="button-row">
-            { another_rule_button(&ui.player, "pill") }
-            { ui.plain_button("disable-again", t!("break-it-disable"), UiCommand::DisableRule(rule)) }
-            { exit_buttons(ui) }
-        </div>
-    };
-    html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+    }
 }
 
 /// Renders the button that returns to a healthy cluster and the list of rules.
