@@ -78,3 +78,18 @@ async fn the_search_finds_a_rule_by_plain_words() {
     page.fill("Search rules", "vote xylophone").await;
     assert_eq!(page.count("[data-rule]"), 0);
 }
+
+#[wasm_bindgen_test]
+async fn a_repaired_run_ends_with_the_term_of_its_leader() {
+    for rule in ["one-vote", "commit-own-term"] {
+        let page = ending(rule).await;
+        page.click("Enable rule").await;
+        page.advance_until(|| page.state()["playing"] == false)
+            .await;
+        assert_eq!(page.count(".server.leader"), 1, "{rule}");
+        assert!(page.text(".bar .band-n").starts_with("term "), "{rule}");
+
+        page.api("seekTime(1)").await;
+        assert!(page.text(".bar .band-n").starts_with("term "), "{rule}");
+    }
+}

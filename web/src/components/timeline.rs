@@ -48,9 +48,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         player,
         UpdateRate::Throttled,
         key,
-        |(player, builder), run, _| {
-            builder.borrow_mut().set_clip(player.read(Playback::clip));
-            builder.borrow_mut().update(run, player.generation())
+        |(player, builder), run, playhead| {
+            let mut builder = builder.borrow_mut();
+            builder.set_clip(player.read(Playback::clip));
+            builder.update_to(run, player.generation(), playhead.time_us)
         },
     );
     let paused_at = use_player(player, |_, run, playhead| {

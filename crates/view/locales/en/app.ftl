@@ -111,6 +111,7 @@ player-undo-step = Undo: { $step }
 player-redo-step = Redo: { $step }
 player-try-challenge = Challenge: { $title }
 player-no-working-leader = no working leader
+player-term-without-quorum = term { $term }: no quorum
 player-dropped-scenario = { $name } is not a valid scenario: { $error }
 player-earlier-caption = This describes the cluster at { $time }.
 invitation-of-server = { $command } S{ $server }

@@ -8,6 +8,7 @@ use std::ops::Range;
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::{MarkKind, Run, RunMark};
 use raftworks_sim::Term;
+use raftworks_sim::world::availability::QuorumAnalysis;
 
 use super::{Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH};
 use crate::markup::number::tenths;
@@ -41,6 +42,9 @@ pub struct TimelineBuilder {
     last_led_term: Term,
     commits: Ticks,
     milestones: VecDeque<Milestone>,
+    /// The number of simulated events, and the latest time to which the playhead has gone since the
+    /// last of them.
+    reached: (u64, u64),
 }
 
 /// The times at the left and right edges of the timeline.
@@ -115,6 +119,12 @@ impl TimelineBuilder {
     ///
     /// Starts over if `generation`, the time span or the run's history has changed.
     pub fn update(&mut self, run: &Run, generation: u64) -> TimelineView {
+        self.update_to(run, generation, 0)
+    }
+
+    /// Like [`TimelineBuilder::update`], for a playhead that may have passed the last event. An idle
+    /// leader causes no events, but its term lasts.
+    pub fn update_to(&mut self, run: &Run, generation: u64, playhead_us: u64) -> TimelineView {
         let axis = Axis::new(self.clip, run);
         if self.generation != generation || self.axis != axis || !self.is_prefix_of(run) {
             *self = TimelineBuilder {
@@ -128,6 +138,7 @@ impl TimelineBuilder {
         for mark in run.marks_from(self.mark_count) {
             self.add_mark(mark);
         }
+        self.reached = self.reached.max((run.frontier(), playhead_us));
         self.view(run)
     }
 
@@ -206,7 +217,7 @@ impl TimelineBuilder {
     }
 
     fn view(&self, run: &Run) -> TimelineView {
-        let frontier = self.axis.x_of(run.frontier_time().0);
+        let frontier = self.axis.x_of(run.frontier_time().0.max(self.reached.1));
 
         let mut bands = self.bands.clone();
         if let Some(last) = bands.last_mut() {
@@ -218,6 +229,7 @@ impl TimelineBuilder {
             milestones: self.milestones.iter().copied().collect(),
             bands,
             downtime: outages(run, self.axis, frontier),
+            term_without_quorum: term_without_quorum(run),
             commits: self.commits.path.clone(),
             start_us: self.axis.left_us,
             end_us: self.axis.right_us,
@@ -226,8 +238,15 @@ impl TimelineBuilder {
     }
 }
 
+fn term_without_quorum(run: &Run) -> Option<u64> {
+    run.downtime().outage_start()?;
+    let world = run.latest();
+    let leader = world.host(world.leader()?)?;
+    (!QuorumAnalysis::new(world).has_quorum(leader)).then(|| leader.node().term().0)
+}
+
 /// Returns the outages that are wide enough to see, in timeline units. One that has not ended
-/// extends to `frontier`, the position of the last simulated event.
+/// extends to `frontier`, the end of the part that has been played.
 fn outages(run: &Run, axis: Axis, frontier: f64) -> Vec<Range<f64>> {
     if !Downtime::is_measurable(run.world()) {
         return Vec::new();
@@ -310,6 +329,21 @@ mod tests {
         };
         assert!(startup.start < 0.01 && (failover.start - WIDTH / 2.0).abs() < 0.01);
         assert!(failover.end > view.bands[1].x && failover.end < 0.9 * WIDTH);
+    }
+
+    #[test]
+    fn only_a_leader_that_lacks_a_quorum_is_labeled_so() {
+        let elect = "servers 3\nlatency 10ms\ndisk 1ms\nuntil 100ms\nat 0s timeout 1\n";
+        for (fault, label) in [
+            ("isolate 1", ">term 1: no quorum<"),
+            ("crash 1", ">no working leader<"),
+            ("disk 1 full", ">no working leader<"),
+        ] {
+            let run = run_of(&format!("{elect}when leader {fault}\n"), 100_000);
+            let view = TimelineBuilder::default().update_to(&run, 0, 100_000);
+            let bar = crate::timeline::track_svg::draw(&view, 800.0, &[]);
+            assert!(bar.contains(label), "{fault}: {bar}");
+        }
     }
 
     #[test]

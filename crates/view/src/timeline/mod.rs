@@ -91,13 +91,15 @@ pub struct TimelineView {
     pub bands: Vec<TermBand>,
     /// The [outages](raftworks_check::downtime), in timeline units and chronological order.
     pub downtime: Vec<std::ops::Range<f64>>,
+    /// The term of the leader at the frontier, if the last outage continues because it has no quorum.
+    pub term_without_quorum: Option<u64>,
     /// SVG path data with ticks of height 1 for the commits. Close commits share a tick.
     pub commits: String,
     /// Time at the left edge, in microseconds.
     pub start_us: u64,
     /// Time at the right edge, in microseconds.
     pub end_us: u64,
-    /// Position of the last simulated event, in timeline units.
+    /// End of the part that has been played, in timeline units.
     pub frontier: f64,
 }
 

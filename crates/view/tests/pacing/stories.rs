@@ -10,7 +10,9 @@ use raftworks_view::explain::rule_story::{
 };
 use raftworks_view::scenarios::introduction;
 use raftworks_view::timeline::steps::Steps;
-use raftworks_view::timeline::{Clip, Plan, Position, Speed, Stop, TimelineBuilder, WIDTH};
+use raftworks_view::timeline::{
+    Clip, Plan, Position, Speed, Stop, TimelineBuilder, WIDTH, track_svg,
+};
 
 use super::film::{Film, ms, new_run};
 
@@ -129,6 +131,30 @@ fn a_repaired_story_ends_with_a_working_leader_if_its_faults_allow_one() {
             }
         } else if hatched > 0.9 * WIDTH {
             failures.push(format!("{} hardly shows its working leader", rule.name()));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn a_repaired_story_that_draws_a_leader_does_not_end_on_an_outage_alone() {
+    let mut failures = Vec::new();
+    for rule in Rule::all() {
+        let story = RuleStory::repaired(&RuleStory::broken(rule).unwrap().scenario, rule);
+        let end = story.stop.time();
+        let mut run = new_run(story.scenario);
+        run.seek_time(end);
+        if run.world().leader().is_none() {
+            continue;
+        }
+
+        let timeline = TimelineBuilder::default().update_to(&run, 0, end.0);
+        for width in (100..=1_200).step_by(10) {
+            let bar = track_svg::draw(&timeline, f64::from(width), &[]);
+            if bar.contains(">no working leader<") && !bar.contains(">term ") {
+                failures.push(format!("{} at {width} px", rule.name()));
+                break;
+            }
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");

@@ -54,7 +54,8 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     drawing.rectangle("whole", corner, (width, BAND_HEIGHT), CORNER_RADIUS);
     draw_terms(&mut drawing, view, width);
     draw_outages(&mut drawing, view, width);
-    label_terms(&mut drawing, view, width);
+    let has_term = label_terms(&mut drawing, view, width);
+    label_outages(&mut drawing, view, width, has_term);
 
     let is_wide = width >= MIN_WIDTH_FOR_LABELS;
     if is_wide {
@@ -98,17 +99,36 @@ fn draw_outages(drawing: &mut Drawing, view: &TimelineView, width: f64) {
         let length = to_px(outage.end - outage.start, width).max(1.0);
         drawing.rectangle("band downtime", corner, (length, BAND_HEIGHT), 0.0);
         drawing.rectangle("band nobody", corner, (length, BAND_HEIGHT), 0.0);
+    }
+}
 
-        let label = t!("player-no-working-leader");
-        if length > text_width(label) + OUTAGE_PADDING {
-            let middle = corner.offset(length / 2.0, BAND_BASELINE);
-            drawing.text("outage-n", middle, FONT_SIZE, Anchor::Middle, label);
+/// Labels the outages that have room. Unless the bar `has_term`, the label of a term, it must not
+/// read only "no working leader" beside a leader that works or that lacks a quorum.
+fn label_outages(drawing: &mut Drawing, view: &TimelineView, width: f64, has_term: bool) {
+    let Some(last) = view.downtime.last() else {
+        return;
+    };
+    if !has_term && last.end < view.frontier {
+        return;
+    }
+
+    for outage in &view.downtime {
+        let label = match view.term_without_quorum {
+            Some(term) if !has_term && outage == last => t!("player-term-without-quorum", term),
+            _ => t!("player-no-working-leader").to_owned(),
+        };
+        let length = to_px(outage.end - outage.start, width);
+        if length > text_width(&label) + OUTAGE_PADDING {
+            let middle = band_corner(outage.start, width).offset(length / 2.0, BAND_BASELINE);
+            drawing.text("outage-n", middle, FONT_SIZE, Anchor::Middle, &label);
         }
     }
 }
 
-/// Labels each term on the first part of its band that is not hatched, if there is room.
-fn label_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+/// Labels each term on the first part of its band that is not hatched, if there is room. Returns
+/// whether any had room.
+fn label_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) -> bool {
+    let mut has_label = false;
     for band in &view.bands {
         let covering_outage = view.downtime.iter().find(|outage| outage.contains(&band.x));
         let from = covering_outage.map_or(band.x, |outage| outage.end);
@@ -122,8 +142,10 @@ fn label_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
             let class = ["band-n ", &band.term_class].concat();
             let at = band_corner(from, width).offset(TERM_INDENT, BAND_BASELINE);
             drawing.text(&class, at, FONT_SIZE, Anchor::Start, label);
+            has_label = true;
         }
     }
+    has_label
 }
 
 fn draw_commits(drawing: &mut Drawing, view: &TimelineView, width: f64) {
