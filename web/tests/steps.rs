@@ -37,6 +37,14 @@ async fn step_to(page: &Page, text: &str) {
     panic!("no caption contains {text}");
 }
 
+/// Clicks a button twice, before the page can render the first click.
+pub(crate) async fn click_twice(page: &Page, selector: &str) {
+    page.eval(&format!(
+        "{{ const button = document.querySelector({selector:?}); button.click(); button.click(); }}"
+    ));
+    page.api("state()").await;
+}
+
 async fn play_to_question(page: &Page) {
     load(page, QUIZ).await;
     page.api("play()").await;
@@ -164,4 +172,68 @@ async fn an_embed_takes_an_answer_or_reveals_it() {
         page.click_on(NEXT).await;
         page.advance_until(|| page.shows("Later.")).await;
     }
+}
+
+#[wasm_bindgen_test]
+async fn two_quick_presses_accept_an_invitation_once() {
+    const INVITED: &str = "[data-part=invited]";
+    let page = open_chapter("consensus").await;
+    // The chapter invites a write, a crash and a restart.
+    for _ in 0..3 {
+        for _ in 0..60 {
+            if page.count(INVITED) == 0 {
+                page.click_on(NEXT).await;
+            }
+        }
+        click_twice(&page, INVITED).await;
+        assert_eq!(page.count("[data-part=experiment]"), 0);
+        finish_step(&page).await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_second_press_of_a_bet_does_not_accept_the_invitation_behind_it() {
+    let text = "servers 3\nat 1ms say \"Who leads?\" bet leader\nthen invite crash all\n\
+                then when leader say \"It leads.\"\n";
+    let page = Page::embed("scenario=leader-crash&autoplay=0").await;
+    load(&page, text).await;
+    page.api("play()").await;
+    finish_step(&page).await;
+
+    click_twice(&page, "[data-part=bet]").await;
+    assert_eq!(page.count(".server.down"), 0);
+    assert_eq!(page.count("[data-part=invited]"), 3);
+}
+
+#[wasm_bindgen_test]
+async fn the_first_of_two_quick_answers_counts() {
+    let page = Page::scenario(QUIZ).await;
+    play_to_question(&page).await;
+    page.eval("document.querySelectorAll('.choice').forEach((choice) => choice.click())");
+    page.wait_for_text("Not quite.").await;
+}
+
+#[wasm_bindgen_test]
+async fn two_quick_presses_of_back_go_back_two_steps() {
+    let page = Page::open("#tab=learn&v=2&scenario=log-conflicts&step=4").await;
+    click_twice(&page, "[data-command=previous-step]").await;
+    assert!(page.text(STEP).starts_with("2 of"));
+}
+
+#[wasm_bindgen_test]
+async fn two_quick_presses_on_the_first_screen_crash_one_more_server() {
+    const AGAIN: &str = "[data-command=crash-again]";
+    let mut digests = Vec::new();
+    for is_double in [false, true] {
+        let page = Page::open("").await;
+        page.click_on("[data-command=crash-leader]").await;
+        page.advance_until(|| page.count(AGAIN) == 1).await;
+        if is_double {
+            click_twice(&page, AGAIN).await;
+        } else {
+            page.click_on(AGAIN).await;
+        }
+        digests.push(page.digest());
+    }
+    assert_eq!(digests[0], digests[1]);
 }

@@ -59,21 +59,22 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
 #[component]
 pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
     let view = use_player(player, |player, run, _| offer(player, run.world()));
-    let Some(Offer { kind, servers }) = &*view else {
+    let Some(shown @ Offer { kind, servers }) = &*view else {
         return Html::default();
     };
 
     let buttons = match (kind, &servers[..]) {
-        (OfferKind::Invitation(action), []) => {
-            action_button(player, action.clone(), invitation_label(action, None))
-        }
-        (OfferKind::Invitation(action), &[server]) => {
-            let label = invitation_label(action, Some(server));
-            action_button(player, action.clone().with_target(server), label)
+        (OfferKind::Invitation(action), [] | [_]) => {
+            let server = servers.first().copied();
+            html! {
+                <button type="button" class="pill" data-part="invited" onclick={on_choice(player, shown, server)}>
+                    { invitation_label(action, server) }
+                </button>
+            }
         }
         (OfferKind::Invitation(_) | OfferKind::Bet, _) => html! {
             <span class="inline-choices">
-                { for servers.iter().map(|&server| server_button(player, kind, server)) }
+                { for servers.iter().map(|&server| server_button(player, shown, server)) }
             </span>
         },
     };
@@ -104,11 +105,23 @@ fn spoken_buttons(kind: &OfferKind, servers: &[ServerId]) -> String {
     }
 }
 
-/// Renders a button that performs the action and resumes playback.
-fn action_button(player: &Player, action: Action, label: String) -> Html {
+/// Returns a click handler that takes up the offer that is `shown`. Its button outlasts the offer by
+/// a frame or more, so a second press must neither repeat the action nor answer the next offer.
+fn on_choice(player: &Player, shown: &Offer, server: Option<ServerId>) -> Callback<MouseEvent> {
     let player = player.clone();
-    let onclick = Callback::from(move |_: MouseEvent| accept(&player, action.clone()));
-    html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
+    let shown = shown.clone();
+    Callback::from(move |_| {
+        let current = player.with(|run, _| offer(&player, run.world()));
+        if current.as_ref() != Some(&shown) {
+            return;
+        }
+
+        if let Some(server) = server {
+            choose_server(&player, server);
+        } else if let OfferKind::Invitation(action) = &shown.kind {
+            accept(&player, action.clone());
+        }
+    })
 }
 
 /// Performs an invited action and resumes playback.
@@ -138,14 +151,14 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
 }
 
 /// A bet or an invitation that is open to the user.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 struct Offer {
     kind: OfferKind,
     /// The servers to choose from. Empty if the invited action has no target.
     servers: Vec<ServerId>,
 }
 
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 enum OfferKind {
     Bet,
     Invitation(Action),
@@ -167,15 +180,12 @@ fn offer(player: &Player, world: &ScenarioWorld) -> Option<Offer> {
 }
 
 /// Renders the button that bets on `server`, or that performs the invited action on it.
-fn server_button(player: &Player, kind: &OfferKind, server: ServerId) -> Html {
-    let (part, label) = match kind {
+fn server_button(player: &Player, shown: &Offer, server: ServerId) -> Html {
+    let (part, label) = match &shown.kind {
         OfferKind::Invitation(action) => ("invited", invitation_label(action, Some(server))),
         OfferKind::Bet => ("bet", t!("player-bet-on", server)),
     };
-    let player = player.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        choose_server(&player, server);
-    });
+    let onclick = on_choice(player, shown, Some(server));
 
     html! {
         <button

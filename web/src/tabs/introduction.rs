@@ -27,9 +27,7 @@ pub(crate) fn tap(player: &Player, server: ServerId) {
     let action = player.with(|run, _| crash_or_restart(run.world(), server));
     match player.with(|run, _| introduction::view(run).stage) {
         Stage::Healthy if action == introduction::first_crash()[0] => crash_leader(player),
-        Stage::Finished if action == introduction::second_crash()[0] => {
-            perform(player, introduction::second_crash());
-        }
+        Stage::Finished if action == introduction::second_crash()[0] => crash_again(player),
         _ => {
             player.act(action);
             player.play();
@@ -48,6 +46,13 @@ fn crash_leader(player: &Player) {
         player.seek_time(READY.0);
     }
     perform(player, introduction::first_crash());
+}
+
+/// Crashes the new leader, unless an earlier press has.
+fn crash_again(player: &Player) {
+    if player.with(|run, _| introduction::view(run).stage) == Stage::Finished {
+        perform(player, introduction::second_crash());
+    }
 }
 
 fn perform(player: &Player, actions: Vec<Action>) {
@@ -123,7 +128,6 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| act(&player))
     };
-    let second_crash = |player: &Player| perform(player, introduction::second_crash());
 
     let saved = progress::saved_chapter();
     let course = match chapter(saved.key) {
@@ -160,7 +164,7 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
                         "plain",
                         "crash-again",
                         t!("introduction-crash-again"),
-                        on_click(second_crash),
+                        on_click(crash_again),
                     ),
                     Stage::NoMajority | Stage::Unscripted => text_button(
                         "plain",
