@@ -97,7 +97,9 @@ function showProgress() {
 
   const chapters = document.querySelectorAll(".chapters a");
   for (const [index, link] of chapters.entries()) {
-    const { name } = link.parentElement.dataset;
+    const { name, fragment } = link.parentElement.dataset;
+    // Choosing a chapter here continues the course with it. Its short address only looks it up.
+    link.href = new URL(`#${fragment}&resume=1`, PLAYGROUND);
     if (load(FINISHED_PREFIX + name)) markFinished(link, "Finished");
     link.ariaCurrent = load(CHAPTER_KEY) === name ? "step" : null;
     if (link.ariaCurrent) offerToResume(link, index + 1);
@@ -114,11 +116,11 @@ function offerToResume(chapter, number) {
   const card = document.getElementById("resume");
   const verb = chapter.matches(".finished") ? "Return to" : "Continue with";
   const texts = chapter.cloneNode(true).querySelectorAll("b, span");
-  const { name, fragment } = chapter.parentElement.dataset;
+  const { name } = chapter.parentElement.dataset;
   const step = Number(load(STEP_PREFIX + name));
   const place = step > 1 ? `chapter ${number}, step ${step}` : `chapter ${number}`;
   card.replaceChildren(element("small", `${verb} ${place}`), ...texts);
-  card.href = step > 1 ? new URL(`#${fragment}&step=${step}`, PLAYGROUND) : chapter.href;
+  card.href = chapter.href;
 }
 
 markIdentifiers(document.querySelector("main"));

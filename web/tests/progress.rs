@@ -3,11 +3,12 @@
 use raftworks_view::scenarios::{chapter_count, chapter_file};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::Page;
+use crate::support::{Device, Page};
 
 const NEXT: &str = "[data-command=next-step]";
 const STEP: &str = "[data-part=step]";
 const RESUME: &str = "[data-command=start-course]";
+const SKIPPED: &str = "[data-part=skipped]";
 const COMPLETE: &str = "You have completed the course.";
 /// The most presses of Next that a chapter may take.
 const MAX_PRESSES: usize = 60;
@@ -16,14 +17,19 @@ fn key(chapter: usize) -> &'static str {
     chapter_file(chapter).unwrap().key
 }
 
+/// Returns the fragment of a chapter's short address, to which the search and other pages link.
+fn address(chapter: usize) -> String {
+    format!("#tab=learn&v=2&play=1&scenario={}", key(chapter))
+}
+
 /// Returns the fragment of a chapter, as the contents have it.
 fn start(chapter: usize) -> String {
-    format!("#tab=learn&v=2&play=1&scenario={}", key(chapter))
+    format!("{}&resume=1", address(chapter))
 }
 
 /// Returns the fragment of a step, as the search has it.
 fn link(chapter: usize, step: usize) -> String {
-    format!("{}&step={step}", start(chapter))
+    format!("{}&step={step}", address(chapter))
 }
 
 fn finished_chapters(page: &Page) -> Vec<usize> {
@@ -131,6 +137,121 @@ async fn a_chapter_continues_at_its_step_whatever_was_looked_up() {
     next_to_end(&page).await;
     assert_eq!(finished_chapters(&page), [1, 5]);
     assert_place(&page, 6, 1).await;
+}
+
+/// Returns a page whose user has gone through chapter 5 up to `place`.
+async fn in_chapter_5(place: usize) -> Page {
+    let page = Page::open(&start(5)).await;
+    next_until(&page, || step(&page) == place).await;
+    page
+}
+
+async fn read_on(page: &Page, chapter: usize) {
+    let title = chapter_file(chapter).unwrap().title();
+    assert!(page.text("[data-part=where]").contains(title));
+    let found = step(page);
+    next_until(page, || step(page) == found + 1).await;
+}
+
+#[wasm_bindgen_test]
+async fn no_link_to_a_chapter_moves_the_place() {
+    let page = in_chapter_5(4).await;
+    page.navigate(&address(3)).await;
+    read_on(&page, 3).await;
+    assert_place(&page, 5, 4).await;
+
+    page.visit(&address(2)).await;
+    read_on(&page, 2).await;
+    page.advance(1_000).await;
+    page.reload().await;
+    read_on(&page, 2).await;
+
+    // The lookup goes on into the next chapter.
+    next_to_end(&page).await;
+    page.click_on(NEXT).await;
+    next_until(&page, || step(&page) == 3).await;
+    assert_place(&page, 5, 4).await;
+    assert_eq!(finished_chapters(&page), [2]);
+
+    // So does one that starts at the end of the user's own chapter.
+    page.navigate(&link(5, 9)).await;
+    page.click_on(NEXT).await;
+    read_on(&page, 6).await;
+    assert_place(&page, 5, 4).await;
+}
+
+#[wasm_bindgen_test]
+async fn no_button_that_looks_up_a_chapter_moves_the_place() {
+    let page = in_chapter_5(4).await;
+    page.type_text("/").await;
+    page.fill("Search", chapter_file(10).unwrap().title()).await;
+    page.press("Enter").await;
+    read_on(&page, 10).await;
+    assert_place(&page, 5, 4).await;
+
+    page.click_on("[data-menu=title] > summary").await;
+    page.click("All chapters and scenarios").await;
+    page.click_on("[data-command=recap]").await;
+    page.click_on(&format!("[data-scenario={}]", key(2))).await;
+    read_on(&page, 2).await;
+    assert_place(&page, 5, 4).await;
+}
+
+#[wasm_bindgen_test]
+async fn a_chapter_from_the_contents_continues_at_its_step_and_becomes_the_place() {
+    let page = in_chapter_5(3).await;
+    page.visit(&start(2)).await;
+    read_on(&page, 2).await;
+    assert_place(&page, 2, 2).await;
+
+    page.click_on("[data-menu=title] > summary").await;
+    page.click("All chapters and scenarios").await;
+    page.click_on(&format!("[data-scenario={}]", key(5))).await;
+    assert_eq!(step(&page), 3);
+    read_on(&page, 5).await;
+    assert_place(&page, 5, 4).await;
+}
+
+#[wasm_bindgen_test]
+async fn the_end_of_a_chapter_leads_to_the_first_skipped_step() {
+    let sixth = Page::open(&link(5, 6)).await.state()["time_us"].clone();
+    let page = in_chapter_5(3).await;
+    page.api(&format!("seekTime({sixth})")).await;
+    next_to_end(&page).await;
+    assert_eq!(finished_chapters(&page), [0; 0]);
+    assert!(page.listen().await.contains("does not count yet"));
+
+    page.click("Go to step 4").await;
+    assert!(step(&page) == 4 && page.has_focus_on(NEXT));
+    next_to_end(&page).await;
+    assert_eq!(finished_chapters(&page), [5]);
+    assert_eq!(page.count(SKIPPED), 0);
+    assert!(!page.listen().await.contains("does not count"));
+}
+
+#[wasm_bindgen_test]
+async fn every_way_to_the_last_step_leaves_a_way_to_finish() {
+    for (reached, offered) in [(1, 1), (7, 8), (8, 8)] {
+        let page = Page::open_on(Device::PHONE, "").await;
+        let step_key = format!("raftworks-step-{}", key(5));
+        store(&page, &step_key, &reached.to_string());
+        page.visit(&link(5, 9)).await;
+
+        page.click(&format!("Go to step {offered}")).await;
+        next_to_end(&page).await;
+        assert_eq!(finished_chapters(&page), [5], "from step {reached}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_full_storage_is_not_blamed_on_skipped_steps() {
+    let page = Page::open(&start(5)).await;
+    page.eval(
+        "void (localStorage.setItem = () => { throw new DOMException('', 'QuotaExceededError') })",
+    );
+    next_to_end(&page).await;
+    assert_eq!(finished_chapters(&page), [0; 0]);
+    assert_eq!(page.count(SKIPPED), 0);
 }
 
 mod slow {

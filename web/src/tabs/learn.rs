@@ -3,8 +3,7 @@
 //! Each chapter is a narrated scenario, through which the user moves with Back and Next. They place
 //! bets, perform the actions that it asks for, and finish with a one-sentence takeaway.
 
-use raftworks_scenario::Run;
-use raftworks_sim::{Action, Rule};
+use raftworks_sim::Rule;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::Tab;
 use raftworks_view::scenarios::{self, ScenarioFile, challenges, chapter, chapter_file};
@@ -16,7 +15,7 @@ use super::introduction::Introduction;
 use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::step_controls::focus_next_button;
-use crate::components::{UiContext, use_player};
+use crate::components::{UiContext, text_button, use_player};
 use crate::player::{Playback, Player};
 use crate::{platform, progress};
 
@@ -27,8 +26,10 @@ pub fn open_introduction(player: &Player) {
     player.autoplay();
 }
 
-/// Opens and starts a built-in scenario: a chapter in Learn, any other in Explore.
+/// Opens and starts a built-in scenario: a chapter in Learn, any other in Explore. Reading on from
+/// there leaves the place in the course alone.
 pub fn open(player: &Player, key: &str) {
+    progress::follow(None);
     player.switch_tab(chapter(key).map_or(Tab::Explore, |_| Tab::Learn));
     player.open_scenario(key);
     player.update(|playback| playback.prompts.is_interactive = chapter(key).is_some());
@@ -37,15 +38,17 @@ pub fn open(player: &Player, key: &str) {
 
 /// Opens the chapter and the step at which the user left the course.
 pub fn resume_course(player: &Player) {
-    let key = progress::saved_chapter().key;
-    open(player, key);
-    let step = progress::saved_step(key) as u64;
-    player.update(|playback| playback.seek_step_number(step));
+    open(player, progress::saved_chapter().key);
+    resume_chapter(player);
 }
 
-/// Goes to the step that a link names. Reading on from there leaves the place in the course alone.
-pub fn look_up_step(player: &Player, step: u64) {
-    progress::record_lookup(player.scenario_key().unwrap_or_default());
+/// Continues the course with the chapter that is open, if any, at the step that the user reached.
+pub fn resume_chapter(player: &Player) {
+    let (Some(number), Some(key)) = (current_chapter(player), player.scenario_key()) else {
+        return;
+    };
+    progress::follow(Some(number));
+    let step = progress::saved_step(key) as u64;
     player.update(|playback| playback.seek_step_number(step));
 }
 
@@ -70,21 +73,19 @@ pub fn next(player: &Player) -> bool {
     };
 
     // A quick series of presses can leave a step before it has been rendered.
-    save_progress(player.with(|run, _| course_state(player, run)));
+    save_progress(course_state(player));
 
     let has_advanced = player.update(Playback::next_step);
-    if has_advanced {
-        return true;
-    }
-    if let Some(moment) = player.with(|run, _| takeover(run)) {
-        resume_chapter(player, moment);
+    if has_advanced || end_experiment(player) {
         return true;
     }
 
     let Some(next_chapter) = chapter_file(number + 1) else {
         return false;
     };
+    let is_following = progress::followed_chapter() == Some(number);
     open(player, next_chapter.key);
+    progress::follow(is_following.then_some(number + 1));
     true
 }
 
@@ -93,8 +94,8 @@ pub fn back(player: &Player) {
     let Some(number) = current_chapter(player) else {
         return;
     };
-    if let Some(moment) = player.with(|run, _| takeover(run)) {
-        return resume_chapter(player, moment);
+    if end_experiment(player) {
+        return;
     }
 
     let has_moved = player.update(Playback::previous_step);
@@ -116,30 +117,21 @@ pub fn back(player: &Player) {
 pub fn is_experimenting(player: &Player) -> bool {
     player.tab() == Tab::Learn
         && current_chapter(player).is_some()
-        && player.with(|run, _| is_taken_over(run))
+        && player.read(Playback::is_taken_over)
 }
 
 fn current_chapter(player: &Player) -> Option<usize> {
     player.scenario_key().and_then(chapter)
 }
 
-/// Returns the moment at which the user stopped the chapter's script by acting on the cluster.
-fn takeover(run: &Run) -> Option<u64> {
-    run.actions()
-        .iter()
-        .find(|recorded| recorded.action == Action::TakeOver)
-        .map(|recorded| recorded.number)
-}
-
-fn is_taken_over(run: &Run) -> bool {
-    takeover(run).is_some_and(|moment| moment < run.moment())
-}
-
-/// Undoes the user's actions since their takeover at `moment`, and returns to the caption that they
-/// interrupted.
-fn resume_chapter(player: &Player, moment: u64) {
-    player.update(|playback| playback.undo_since(moment));
-    player.update(|playback| playback.seek_step(playback.run().moment()));
+/// Undoes the user's actions since their takeover, and returns to the caption that they interrupted.
+/// Returns `false` if they have not taken over.
+fn end_experiment(player: &Player) -> bool {
+    let was_taken_over = player.update(Playback::undo_takeover);
+    if was_taken_over {
+        player.update(|playback| playback.seek_step(playback.run().moment()));
+    }
+    was_taken_over
 }
 
 /// State of the course at the playhead.
@@ -157,15 +149,16 @@ struct CourseState {
     is_taken_over: bool,
 }
 
-fn course_state(player: &Player, run: &Run) -> CourseState {
+fn course_state(player: &Player) -> CourseState {
     let position = player.read(Playback::step_position);
-    let is_at_caption = takeover(run).is_none() && !player.read(Playback::is_between_steps);
+    let is_at_caption =
+        player.read(Playback::takeover).is_none() && !player.read(Playback::is_between_steps);
     CourseState {
         chapter: current_chapter(player),
         step: position.number,
         is_at_caption,
         is_finished: is_at_caption && Some(position.number) == position.count,
-        is_taken_over: is_taken_over(run),
+        is_taken_over: player.read(Playback::is_taken_over),
     }
 }
 
@@ -181,8 +174,8 @@ fn save_progress(state: CourseState) {
 #[component]
 pub fn Learn(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let state = use_player(player, |player, run, _| course_state(player, run));
-    use_effect_with(*state, |state| save_progress(*state));
+    let state = use_player(player, |player, _, _| course_state(player));
+    let skipped_step = use_progress(*state);
     use_selection_reset(ui, *state);
     use_focus_on_course_start(state.chapter.is_none());
 
@@ -197,10 +190,27 @@ pub fn Learn(ui: &UiContext) -> Html {
                 <p class="more prompt" data-part="experiment">{ t!("player-chapter-paused") }</p>
             }
             if state.is_finished {
-                { chapter_end(ui, number) }
+                { chapter_end(ui, number, skipped_step) }
             }
         </CaptionPane>
     }
+}
+
+/// Saves the progress. At the end of a chapter that does not count, returns the first skipped step.
+#[hook]
+fn use_progress(state: CourseState) -> Option<usize> {
+    // The step on screen is saved after it has been rendered, and may be the one that finishes.
+    let saved = use_state_eq(|| None);
+    let set_saved = saved.setter();
+    use_effect_with(state, move |&state| {
+        save_progress(state);
+        set_saved.set(state.chapter.filter(|_| state.is_finished));
+    });
+
+    if !state.is_finished || *saved != state.chapter {
+        return None;
+    }
+    progress::first_skipped_step(chapter_file(state.chapter?)?.key, state.step)
 }
 
 /// Clears the selection when the step changes, since it belongs to the step in which it was made.
@@ -229,12 +239,16 @@ fn use_focus_on_course_start(is_introduction: bool) {
     });
 }
 
-/// Renders the end of a chapter: ways to experiment, and where Next leads.
-fn chapter_end(ui: &UiContext, number: usize) -> Html {
+/// Renders the end of a chapter: whether it counts, ways to experiment, and where Next leads.
+fn chapter_end(ui: &UiContext, number: usize, skipped_step: Option<usize>) -> Html {
     let rule: Option<Rule> = scenarios::chapter_rule(number);
     let next = chapter_file(number + 1).map_or(t!("recap-title"), ScenarioFile::title);
     html! {
         <div class="chapter-end" data-part="chapter-end">
+            // The presenter's progress is of no concern to the audience.
+            if let Some(step) = skipped_step.filter(|_| !ui.shows_slides()) {
+                { skipped_notice(&ui.player, number, step) }
+            }
             <div class="button-row">
                 if let Some(rule) = rule {
                     { ui.plain_button(
@@ -254,5 +268,23 @@ fn chapter_end(ui: &UiContext, number: usize) -> Html {
             </div>
             <p class="prompt">{ t!("player-next-chapter", title = next) }</p>
         </div>
+    }
+}
+
+/// Renders the reason why chapter `number` does not count, and the way back to `step`.
+fn skipped_notice(player: &Player, number: usize, step: usize) -> Html {
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        progress::return_to_step(number, step);
+        player.update(|playback| playback.seek_step_number(step as u64));
+        save_progress(course_state(&player));
+        focus_next_button();
+    });
+
+    html! {
+        <p data-part="skipped" data-announce={t!("player-steps-skipped")}>
+            { t!("player-steps-skipped") }{ " " }
+            { text_button("plain", "skipped-step", &t!("player-go-to-step", step), onclick) }
+        </p>
     }
 }

@@ -92,6 +92,15 @@ fn resume(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let is_saved = "return localStorage['raftworks-step-log-conflicts'] === '2'";
     browser.wait("the second step", is_saved)?;
 
+    // A chapter that the search finds is only looked up.
+    browser.click(".breadcrumb > a")?;
+    browser.click(".search input")?;
+    browser.type_text("how is the leader chosen")?;
+    browser.press(&["Enter"])?;
+    browser.click("[data-command=next-step]")?;
+    let is_read = "return localStorage['raftworks-step-leader-election'] === '2'";
+    browser.wait("the second step of the result", is_read)?;
+
     browser.click(".breadcrumb > a")?;
     let progress = "return /Continue with chapter 5, step 2.*finished 1 of 11/s.test(document.body?.innerText)";
     browser.wait("the progress", progress)?;

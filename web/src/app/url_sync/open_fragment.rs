@@ -4,9 +4,9 @@ use raftworks_labs::LAB_TABS;
 use raftworks_view::app::share_link::{self, RECORDING_FILE};
 use raftworks_view::app::state::{Tab, UiChange};
 
-use crate::platform;
 use crate::player::Player;
 use crate::tabs::{self, lazy, learn};
+use crate::{platform, progress};
 
 /// Opens the tab and the run that a fragment describes, or returns a notice that explains why it is
 /// invalid. If it names only a tab, that tab keeps its run.
@@ -66,8 +66,13 @@ fn open_run(player: &Player, fragment: &str) -> Result<Tab, String> {
 }
 
 fn queue_playback(player: &Player, fragment: &str) {
+    progress::follow(None);
+    if share_link::resumes_chapter(fragment) {
+        player.after_replay(learn::resume_chapter);
+    }
     if let Some(step) = share_link::step(fragment) {
-        player.after_replay(move |player| learn::look_up_step(player, step));
+        player
+            .after_replay(move |player| player.update(|playback| playback.seek_step_number(step)));
     }
     if share_link::requests_autoplay(fragment) {
         player.after_replay(learn::start_playback);

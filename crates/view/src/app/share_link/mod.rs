@@ -27,7 +27,7 @@ pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
 use form_urlencoded::Serializer;
 pub use navigation::{
     PRESENTATION_SUFFIX, from_start, is_presentation, names_only_a_tab, recording,
-    requests_autoplay, rule, step, tab, with_tab,
+    requests_autoplay, resumes_chapter, rule, step, tab, with_tab,
 };
 pub use parameters::{Pairs, pairs, query, shorten, value};
 use parameters::{bad_parameter, number};

@@ -33,6 +33,11 @@ pub fn requests_autoplay(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
 }
 
+/// Returns whether the fragment continues the course with its chapter, as opposed to looking it up.
+pub fn resumes_chapter(fragment: &str) -> bool {
+    pairs(fragment).is_ok_and(|pairs| value(&pairs, "resume") == Some("1"))
+}
+
 /// Returns whether the fragment enables presentation mode.
 pub fn is_presentation(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "present") == Some("1"))
