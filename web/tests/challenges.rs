@@ -2,9 +2,11 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
+use crate::steps::click_twice;
 use crate::support::{Device, Page};
 
 const MOVES: &str = "[data-part=moves]";
+const NOT_COUNTED: &str = "This win does not count as yours";
 /// The most moves and presses of Run that a solution may take.
 const MAX_ACTIONS: usize = 15;
 /// Screen time after which the URL has followed a move.
@@ -101,6 +103,10 @@ async fn link_of_someone_else(keys: &str) -> String {
     if keys == WINNING_KEYS {
         run_until(&page, || page.shows("Solved")).await;
     }
+    fragment(&page).await
+}
+
+async fn fragment(page: &Page) -> String {
     let link = page.api("link()").await;
     format!("#{}", link.as_str().unwrap().split_once('#').unwrap().1)
 }
@@ -114,9 +120,10 @@ async fn someone_elses_moves_win_no_challenge() {
     let page = Page::open(SPLIT_VOTE).await;
     page.type_text("2t").await;
     page.navigate(&won).await;
-    page.wait_for_text("Solved").await;
+    page.wait_for_text(NOT_COUNTED).await;
     page.reload().await;
-    page.wait_for_text("Solved").await;
+    page.wait_for_text(NOT_COUNTED).await;
+    assert!(page.shows("Solved") && !page.has_control("Next challenge"));
     page.type_text("uU").await;
     assert!(!is_stored_as_solved(&page, "split-vote"));
 
@@ -124,11 +131,44 @@ async fn someone_elses_moves_win_no_challenge() {
     page.type_text("4t").await;
     run_until(&page, || page.shows("Solved")).await;
     assert!(!is_stored_as_solved(&page, "split-vote"));
+    assert!(page.listen().await.contains(NOT_COUNTED));
 
-    page.click("Start over").await;
+    page.click("Try it yourself").await;
     page.type_text(WINNING_KEYS).await;
     run_until(&page, || page.shows("Solved")).await;
     assert!(is_stored_as_solved(&page, "split-vote"));
+    assert!(!page.shows(NOT_COUNTED) && page.has_control("Next challenge"));
+}
+
+#[wasm_bindgen_test]
+async fn a_solved_challenge_still_tells_own_links_from_others() {
+    let foreign = link_of_someone_else(WINNING_KEYS).await;
+
+    let page = Page::open(SPLIT_VOTE).await;
+    let mut own_links = Vec::new();
+    for keys in ["3t4t5t", "5t4t3t"] {
+        page.type_text(keys).await;
+        run_until(&page, || page.shows("Solved")).await;
+        own_links.push(fragment(&page).await);
+        page.kill_and_open(SPLIT_VOTE).await;
+    }
+
+    for link in own_links {
+        page.kill_and_open(&link).await;
+        page.wait_for_text("Solved").await;
+        assert!(!page.shows(NOT_COUNTED));
+    }
+    page.navigate(&foreign).await;
+    page.wait_for_text(NOT_COUNTED).await;
+}
+
+#[wasm_bindgen_test]
+async fn two_quick_presses_open_and_close_the_hint() {
+    let page = Page::open(SPLIT_VOTE).await;
+    click_twice(&page, "[data-command=hint]").await;
+    assert_eq!(page.count("[data-part=hint]"), 0);
+    page.click("Hint").await;
+    assert_eq!(page.count("[data-part=hint]"), 1);
 }
 
 #[wasm_bindgen_test]

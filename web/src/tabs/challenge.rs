@@ -1,6 +1,7 @@
 //! A challenge, in place of Explore's caption and panels: its goals, the score and the
 //! button that lets time pass.
 
+use raftworks_scenario::Run;
 use raftworks_sim::Time;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::scenarios::challenges::{self, ChallengeView, GoalView, Outcome};
@@ -14,7 +15,7 @@ use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, text_button, use_player};
 use crate::platform::{self, label_id};
-use crate::player::Playback;
+use crate::player::{Playback, Player};
 use crate::progress;
 
 /// Renders the challenge that the player shows.
@@ -29,10 +30,10 @@ fn Challenge(ui: &UiContext) -> Html {
     let player = &ui.player;
     let state = use_player(player, |player, run, playhead| {
         let view = challenges::view(run, Time(playhead.time_us));
-        (view, player.notice())
+        (view, player.notice(), is_borrowed_win(player, run))
     });
-    let (view, notice) = &*state;
-    let shows_hint = use_state_eq(|| false);
+    let (view, notice, is_borrowed) = &*state;
+    let (shows_hint, toggle_hint) = use_toggle();
     // An embed gets no key, so that it saves no progress and offers no next challenge.
     let key = if ui.state.is_embed() {
         None
@@ -40,16 +41,18 @@ fn Challenge(ui: &UiContext) -> Html {
         player.scenario_key()
     };
 
+    let is_borrowed = *is_borrowed && key.is_some();
+
     let outcome = view.as_ref().map(|view| view.outcome);
     let handle = player.clone();
-    use_effect_with(outcome, move |outcome| {
+    use_effect_with((outcome, is_borrowed), move |(outcome, _)| {
         if let (Some(key), Some(Outcome::Solved)) = (key, outcome) {
             handle.with(|run, _| progress::record_win(key, run));
         }
     });
 
     // On a phone, the hint and the setback can be outside the visible part of the text.
-    use_effect_with(*shows_hint, |_| {
+    use_effect_with(shows_hint, |_| {
         platform::scroll_into_view("[data-part=hint]");
     });
     let setback_text = view.as_ref().and_then(|view| view.setback.clone());
@@ -67,27 +70,65 @@ fn Challenge(ui: &UiContext) -> Html {
                     { title_bar(ui, key) }
                 }
                 <div class="narration-text" tabindex="0">
-                    { description(ui, view, key, *shows_hint) }
+                    { description(ui, view, key, shows_hint, is_borrowed) }
                     { notices(player, notice.as_deref(), None) }
                 </div>
             </section>
             <div class="challenge-bar">
-                if view.outcome == Outcome::Solved {
+                if is_borrowed {
+                    { text_button("pill", "try", t!("challenge-try"), restart(ui)) }
+                } else if view.outcome == Outcome::Solved {
                     { after_solving(ui, key) }
                 } else {
-                    { while_playing(ui, view, &shows_hint) }
+                    { while_playing(ui, view, shows_hint, toggle_hint) }
                 }
             </div>
         </>
     }
 }
 
-fn description(ui: &UiContext, view: &ChallengeView, key: Option<&str>, shows_hint: bool) -> Html {
+/// Returns whether a built-in challenge is solved with moves that someone else made.
+fn is_borrowed_win(player: &Player, run: &Run) -> bool {
+    let Some(key) = player.scenario_key() else {
+        return false;
+    };
+
+    // The record of the user's moves may be missing, so it takes a link to blame.
+    Outcome::of(run.world()) == Some(Outcome::Solved)
+        && player.read(|playback| !playback.work.inherited.is_empty())
+        && !progress::has_own_moves(key, run)
+}
+
+/// Returns a flag, and a click handler that flips it even if the last click has yet to be rendered.
+#[hook]
+fn use_toggle() -> (bool, Callback<MouseEvent>) {
+    let flag = use_mut_ref(|| false);
+    let update = use_force_update();
+    let is_set = *flag.borrow();
+    let toggle = Callback::from(move |_| {
+        flag.replace_with(|is_set| !*is_set);
+        update.force_update();
+    });
+    (is_set, toggle)
+}
+
+fn description(
+    ui: &UiContext,
+    view: &ChallengeView,
+    key: Option<&str>,
+    shows_hint: bool,
+    is_borrowed: bool,
+) -> Html {
     let is_over = matches!(view.outcome, Outcome::Solved | Outcome::Watched);
     let chapter = key.and_then(challenges::chapter_of).filter(|_| is_over);
     html! {
         <div class="sentence" data-part="sentence">
             <h1 class="headline" data-announce={view.headline.clone()}>{ &view.headline }</h1>
+            if is_borrowed {
+                <p class="more prompt" data-part="not-counted" data-announce={t!("challenge-not-counted")}>
+                    { t!("challenge-not-counted") }
+                </p>
+            }
             <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
             { setback(ui, view) }
             <p class="more quiet" data-part="status" data-announce={view.status.clone()}>
@@ -180,18 +221,21 @@ fn solution_link(ui: &UiContext) -> Option<Html> {
     has_solution.then(|| text_button("plain", "watch-solution", t!("challenge-watch"), watch))
 }
 
-fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHandle<bool>) -> Html {
-    let toggle_hint = {
-        let shows_hint = shows_hint.clone();
-        Callback::from(move |_: MouseEvent| shows_hint.set(!*shows_hint))
-    };
+fn restart(ui: &UiContext) -> Callback<MouseEvent> {
+    ui.run_on_click(UiCommand::Restart { new_seed: false })
+}
 
+fn while_playing(
+    ui: &UiContext,
+    view: &ChallengeView,
+    shows_hint: bool,
+    toggle_hint: Callback<MouseEvent>,
+) -> Html {
     let run = ui.run_on_click(UiCommand::Playback(PlaybackCommand::NextChange));
-    let restart = ui.run_on_click(UiCommand::Restart { new_seed: false });
     let (command, label, onclick) = match view.outcome {
         Outcome::Lost(moment) => ("go-back", t!("challenge-go-back"), go_back(ui, moment)),
         Outcome::Watching => ("next-change", t!("challenge-next-step"), run),
-        Outcome::Watched => ("try", t!("challenge-try"), restart),
+        Outcome::Watched => ("try", t!("challenge-try"), restart(ui)),
         _ => ("next-change", t!("command-next-change"), run),
     };
 

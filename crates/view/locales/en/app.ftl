@@ -215,6 +215,7 @@ challenge-solved-above-par =
         [one] Solved in 1 move. Par is { $par }.
        *[other] Solved in { $count } moves. Par is { $par }.
     }
+challenge-not-counted = This win does not count as yours, because it has moves from a link.
 challenge-settled = Nothing changes in the next 200 ms, so make a move or undo one.
 challenge-stored = The term-{ $term } entry at index { $index } is now on { $servers }.
 challenge-commit-known = Entry { $index } is now marked as committed on { $servers }.
