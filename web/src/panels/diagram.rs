@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 use super::canvas::{self, PaletteCache};
 use crate::components::{UiContext, button};
-use crate::platform::{self, SizeWatcher};
+use crate::platform::{self, Listener, SizeWatcher};
 use crate::player::{Playback, Player};
 
 /// Zoom factor per button press.
@@ -138,7 +138,7 @@ impl Diagram {
         }
     }
 
-    /// Subscribes to the player's frames, the system's theme and the canvas's size. Returns a
+    /// Subscribes to the player's frames, the theme and the canvas's size. Returns a
     /// function that unsubscribes.
     fn attach(self: Rc<Self>) -> impl FnOnce() {
         let diagram = Rc::clone(&self);
@@ -148,6 +148,10 @@ impl Diagram {
 
         let player = self.player.clone();
         let themes = platform::on_system_theme(move || player.request_redraw());
+        // Another browser tab switches the theme through local storage.
+        let player = self.player.clone();
+        let switches = platform::window()
+            .map(|window| Listener::new(&window, "storage", move |_| player.request_redraw()));
 
         let sizes = self.canvas.cast::<Element>().and_then(|canvas| {
             SizeWatcher::watch(&canvas, move |width, height| {
@@ -155,7 +159,7 @@ impl Diagram {
                 self.player.request_redraw();
             })
         });
-        move || drop((frames, themes, sizes))
+        move || drop((frames, themes, switches, sizes))
     }
 
     fn paint(&self, run: &Run, now: Time) {

@@ -3,9 +3,11 @@
 use web_sys::Element;
 
 use super::media_queries::media;
-use super::{Listener, document, root_attribute, window};
+use super::{Listener, document, remove, root_attribute, store, window};
 
 const DARK_MODE_QUERY: &str = "(prefers-color-scheme: dark)";
+/// The key in local storage, from which `static/theme.js` restores the theme.
+const THEME_KEY: &str = "raftworks-theme";
 
 /// Sets the theme to `light` or `dark`. `None` follows the system setting.
 pub fn set_theme(theme: Option<&str>) {
@@ -17,16 +19,19 @@ pub fn set_theme(theme: Option<&str>) {
     }
 }
 
-/// Themes in cycling order. `None` follows the system setting.
-const THEMES: [Option<&str>; 3] = [None, Some("light"), Some("dark")];
-
-/// Switches to the next theme: system, light, dark.
+/// Switches to the theme that is not on screen, and remembers it. A switch back to the system's
+/// theme follows the system again.
 pub fn cycle_theme() {
-    let (current, _) = theme();
-    let index = THEMES.iter().position(|theme| *theme == current.as_deref());
-    // An unknown value of `data-theme` starts the cycle over.
-    let next = index.map_or(0, |index| index + 1) % THEMES.len();
-    set_theme(THEMES[next]);
+    let (_, prefers_dark) = theme();
+    let wants_dark = shown_theme() == "light";
+    if wants_dark == prefers_dark {
+        set_theme(None);
+        return remove(THEME_KEY);
+    }
+
+    let chosen = if wants_dark { "dark" } else { "light" };
+    set_theme(Some(chosen));
+    store(THEME_KEY, chosen);
 }
 
 /// Returns the explicitly selected theme, if any, and whether the system prefers dark mode.

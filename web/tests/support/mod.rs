@@ -32,6 +32,7 @@ const EMBED_CSS: &str = concat!(
 const PANELS_CSS: &str = include!("../../../static/panels/parts.in");
 const LABS_CSS: &str = include_str!("../../../static/labs.css");
 const PICTURES_CSS: &str = include_str!("../../../static/pictures.css");
+const THEME_JS: &str = include_str!("../../../static/theme.js");
 const TRANSLATORS_JS: &str = include_str!("../../../static/translators.js");
 
 /// A window's size in CSS pixels, and its user's preference.
@@ -128,6 +129,10 @@ impl Page {
     }
 
     async fn start(device: Device, mode: &str, address: &str, styles: &[&str]) -> Page {
+        let script = match mode {
+            "page" => [THEME_JS, TRANSLATORS_JS].concat(),
+            _ => TRANSLATORS_JS.to_owned(),
+        };
         let settings = json!({
             "width": device.width,
             "height": device.height,
@@ -135,7 +140,7 @@ impl Page {
             "mode": mode,
             "address": address,
             "styles": styles.concat(),
-            "script": TRANSLATORS_JS,
+            "script": script,
         });
         let page = Page(Frame::new(wasm_bindgen::module()));
         page.perform("open", json!([settings])).await;

@@ -21,7 +21,7 @@ pub(crate) const SHELL: [&str; 7] = [
     "icon.svg",
 ];
 /// With these and [`SHELL`], the playground shows an animation.
-pub(crate) const PAGE: [&str; 2] = ["index.html", "first.css"];
+pub(crate) const PAGE: [&str; 3] = ["index.html", "theme.js", "first.css"];
 pub(crate) const ELEMENT: &str = "raft-playground.js";
 /// The element checks `embed.html` before its frame loads it.
 const EMBED: [&str; 6] = [

@@ -29,13 +29,14 @@ const SOURCES: [&str; 5] = [
 /// Extensions of the player's files in the build, apart from `embed.html`.
 const ASSET_EXTENSIONS: [&str; 4] = ["css", "js", "svg", "wasm"];
 /// Name prefixes of the assets that only the full playground loads, apart from those of the Build tab.
-const PLAYGROUND_ONLY_PREFIXES: [&str; 7] = [
+const PLAYGROUND_ONLY_PREFIXES: [&str; 8] = [
     "first.css",
     "labs.css",
     offline::WORKER,
     "pictures.css",
     "split_dialogs",
     "split_pictures",
+    "theme.js",
     "worker.js",
 ];
 /// The attribute with which `embed.html` links to the playground next to it.
