@@ -75,7 +75,11 @@ pub(super) fn execute_command(
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         // `static/boot.js` loads the dialog.
         UiCommand::UseOffline => platform::dispatch_event("raftworks:offline"),
-        UiCommand::CycleTheme => platform::cycle_theme(),
+        UiCommand::CycleTheme => {
+            platform::cycle_theme();
+            // A canvas does not follow the style sheet.
+            player.request_redraw();
+        }
         UiCommand::CloseRecording => {
             let tab = player.close_recording();
             tabs::enter(player, tab);
@@ -161,6 +165,10 @@ fn change_ui(
     }
 
     let next = state.with_change(&change);
+    // The dialog is about the moment of the press, however long its code takes to download.
+    if matches!(change, UiChange::OpenDialog(_)) {
+        player.update(Playback::interrupt);
+    }
     if state.dialog.is_some() && next.dialog.is_none() {
         player.update(Playback::resume);
     }

@@ -62,13 +62,19 @@ fn SelectionBar(ui: &UiContext) -> Html {
 }
 
 fn command_button(ui: &UiContext, item: &CommandItem, note: Option<&str>) -> Html {
+    let selection = ui.state.selection;
+    let name = item.name.clone();
+    let onclick = ui.find_on_click(move |world| {
+        let mut all = context_commands(world, selection).into_iter();
+        Some(all.find(|item| item.name == name)?.command)
+    });
     html! {
         <button
             type="button"
             class="tool"
             key={item.name.clone()}
             data-command={item.name.clone()}
-            onclick={ui.run_on_click(item.command.clone())}
+            {onclick}
         >
             <span>{ &item.name }</span>{ health_note(note) }
         </button>

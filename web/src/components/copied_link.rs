@@ -20,15 +20,16 @@ pub(crate) struct CopiedLinkProps {
     pub(crate) not_copied: &'static str,
 }
 
-/// A link with a Copy button. Copies the link on opening, if the browser allows it.
+/// A link with a Copy button. Copies the link on opening and whenever it changes, if the browser allows it.
 #[component]
 pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
     // `None` until the browser has answered.
     let is_copied = use_state(|| None);
-    use_effect_with((), {
-        let link = props.link.clone();
+    use_effect_with(props.link.clone(), {
         let is_copied = is_copied.setter();
-        move |()| platform::copy_to_clipboard(&link, move |answer| is_copied.set(Some(answer)))
+        move |link: &String| {
+            platform::copy_to_clipboard(link, move |answer| is_copied.set(Some(answer)))
+        }
     });
 
     let message = match *is_copied {

@@ -31,6 +31,7 @@ use std::rc::Rc;
 
 pub use button::{button, button_if, file_button, text_button, with_tooltip};
 pub use hooks::{use_free_play, use_player, use_size, use_style_sheet, use_view_model};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
 use raftworks_view::selection::Selection;
@@ -95,6 +96,25 @@ impl UiContext {
     /// Returns a click handler that runs `command`.
     pub fn run_on_click(&self, command: UiCommand) -> Callback<MouseEvent> {
         self.run.reform(move |_: MouseEvent| command.clone())
+    }
+
+    /// Returns a click handler that runs the command that `find` returns for the cluster at the
+    /// time of the click, if any.
+    ///
+    /// Use it for every command that depends on the run. The screen lags behind the run, so a
+    /// command from the last render could repeat the value of the previous write.
+    pub fn find_on_click(
+        &self,
+        find: impl Fn(&ScenarioWorld) -> Option<UiCommand> + 'static,
+    ) -> Callback<MouseEvent> {
+        let player = self.player.clone();
+        let execute = self.run.clone();
+        Callback::from(move |_| {
+            let command = player.with(|run, _| find(run.world()));
+            if let Some(command) = command {
+                execute.emit(command);
+            }
+        })
     }
 
     /// Returns a click handler that applies `change` to the UI state.

@@ -28,7 +28,7 @@ struct ToolbarView {
 /// The toolbar of Explore or of a challenge.
 #[component]
 pub fn Toolbar(ui: &UiContext) -> Html {
-    // A second click must not repeat the value of the first, so the commands may not lag.
+    // The label of Write names the value that a press sends, so it may not lag.
     let view = use_view_model(&ui.player, UpdateRate::EveryFrame, (), |(), run, _| {
         let world = run.world();
         ToolbarView {
@@ -95,20 +95,20 @@ pub fn FurtherTools(ui: &UiContext) -> Html {
             let world = run.world();
             (world.next_server_id().is_ok(), world.has_steady_load())
         });
-    let toggle_load = UiCommand::Act(vec![Action::Load(!has_load)]);
+    let load = |is_on| UiCommand::Act(vec![Action::Load(is_on)]);
 
     html! {
         <div class="further-tools">
             if can_add_server {
                 { tool(ui, "add-server", t!("command-add-server"), UiCommand::Act(vec![Action::AddServer])) }
             }
-            if ui.offers(&toggle_load) {
+            if ui.offers(&load(!has_load)) {
                 <button
                     type="button"
                     class="tool"
                     data-command="load"
                     aria-pressed={has_load.to_string()}
-                    onclick={ui.run_on_click(toggle_load)}
+                    onclick={ui.find_on_click(move |world| Some(load(!world.has_steady_load())))}
                 >
                     { t!("player-steady-load") }
                 </button>
@@ -127,11 +127,13 @@ pub fn tool(
 ) -> Html {
     html! {
         if ui.offers(&command) {
-            <button type="button" class="tool" data-command={name} onclick={ui.run_on_click(command)}>
-                { label.into() }
-            </button>
+            { tool_button(name, label.into(), ui.run_on_click(command)) }
         }
     }
+}
+
+fn tool_button(name: &'static str, label: Html, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button type="button" class="tool" data-command={name} {onclick}>{ label }</button> }
 }
 
 /// Renders a client's Write and Read. During a partition, they name its side instead of the value.
@@ -142,11 +144,23 @@ fn request_buttons(ui: &UiContext, buttons: &ClientButtons, key: &str, value: &s
         None => [describe::write_label(key, value), describe::read_label(key)].map(Html::from),
     };
 
+    let client = buttons.client;
+    let send = |request: fn(ClientButtons) -> UiCommand| {
+        ui.find_on_click(move |world| {
+            let mut all = client_buttons(world).into_iter();
+            all.find(|buttons| buttons.client == client).map(request)
+        })
+    };
+
     let class = classes!("requests", buttons.side.is_some().then_some("is-side"));
     html! {
         <div {class} data-client={buttons.client.0.to_string()}>
-            { tool(ui, "write", write, buttons.write.clone()) }
-            { tool(ui, "read", read, buttons.read.clone()) }
+            if ui.offers(&buttons.write) {
+                { tool_button("write", write, send(|buttons| buttons.write)) }
+            }
+            if ui.offers(&buttons.read) {
+                { tool_button("read", read, send(|buttons| buttons.read)) }
+            }
         </div>
     }
 }

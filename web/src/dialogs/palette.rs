@@ -12,11 +12,12 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::answers::{self, Answer};
-use crate::components::UiContext;
 use crate::components::caption::with_identifiers;
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::health_note;
+use crate::components::{UiContext, use_player};
 use crate::platform::label_id;
+use crate::player::Playback;
 use crate::{build, platform};
 
 /// The command palette component.
@@ -28,7 +29,11 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     // The row that the arrow keys have moved to since the last input.
     let chosen = use_state_eq(|| None::<usize>);
     let answers = use_answers(&query);
-    let commands = use_memo((), |()| available_commands(ui));
+    // A file that is dropped on the palette replaces the run that the commands are for.
+    let shown = use_player(&ui.player, |player, run, _| {
+        (player.read(Playback::run_id), run.moment())
+    });
+    let commands = use_memo(*shown, |_| available_commands(ui));
     use_initial_query(&field, &query);
     use_scroll_to_chosen(&list, *chosen);
 

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::editor::run_text;
 use super::run_file::save_scenario;
 use crate::components::copied_link::{CopiedLink, LinkRow};
-use crate::components::{UiContext, button};
+use crate::components::{UiContext, button, use_player};
 use crate::player::{LivePart, Player};
 
 /// Renders the contents of the dialog. `share_code` is that of the Build tab.
@@ -49,14 +49,14 @@ fn lab(ui: &UiContext) -> Html {
 #[component]
 fn RunLinks(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
-    let bare = use_memo((), |()| ui.player.link());
-    let link = use_memo((), |()| match bare.split_once('#') {
+    let bare = use_player(&ui.player, |player, _, _| player.link());
+    let link = match bare.split_once('#') {
         Some((base, fragment)) if ui.state.tab != Tab::Explore => {
             let fragment = with_tab(ui.state.tab, "", fragment);
             [base, "#", &fragment].concat()
         }
         _ => (*bare).clone(),
-    });
+    };
 
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
     let start_fragment = decode(fragment).map_or_default(|link| from_start(ui.state.tab, link));
@@ -75,7 +75,7 @@ fn RunLinks(ui: &UiContext) -> Html {
     html! {
         <>
             <CopiedLink
-                link={(*link).clone()}
+                {link}
                 copied={t!("share-copied")}
                 not_copied={t!("share-copy-this")}
             />

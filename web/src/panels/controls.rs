@@ -1,9 +1,9 @@
 //! Renders the buttons and pickers of a selection, and the hint about typing a scenario line.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::commands::{UiCommand, selection_buttons};
 use raftworks_view::app::state::{Dialog, UiChange};
-use raftworks_view::controls::{Button, Picker, Prominence, refusal};
+use raftworks_view::controls::{Button, Picker, Prominence, pickers, refusal};
 use raftworks_view::explain::health_check::health_note;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -91,6 +91,14 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
 fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'static str) -> Html {
     let button = &view.button;
     let is_enabled = view.refusal.is_none();
+
+    let selection = ui.state.selection;
+    let label = button.label.clone();
+    let onclick = ui.find_on_click(move |world| {
+        let mut all = selection_buttons(world, selection).into_iter();
+        let pressed = all.find(|button| button.label == label)?;
+        Some(UiCommand::Act(pressed.actions))
+    });
     html! {
         <button
             type="button"
@@ -101,7 +109,7 @@ fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'st
             aria-disabled={(!is_enabled).then_some("true")}
             aria-describedby={view.health_note.is_some().then_some(notes_id)}
             aria-keyshortcuts={(!button.shortcut.is_empty()).then_some(button.shortcut)}
-            onclick={is_enabled.then(|| ui.run_on_click(UiCommand::Act(button.actions.clone())))}
+            onclick={is_enabled.then_some(onclick)}
         >
             { with_tooltip(&button.label, view.refusal.as_deref()) }
         </button>
@@ -130,7 +138,7 @@ pub(super) fn picker(ui: &UiContext, view: &PickerView) -> Html {
     let mut segments = Vec::new();
     let mut notes = Vec::new();
     for (choice, note) in picker.choices.iter().zip(&view.health_notes) {
-        let onclick = ui.run_on_click(UiCommand::Act(choice.actions.clone()));
+        let onclick = on_choice(ui, picker.key, choice.label);
         let described_by = note.is_some().then(|| notes_id.clone());
         segments.push(segment(
             choice.label,
@@ -157,6 +165,17 @@ pub(super) fn picker(ui: &UiContext, view: &PickerView) -> Html {
     }
 }
 
+/// Returns the click handler of the choice with this `label`, in the picker with this `key`.
+fn on_choice(ui: &UiContext, key: &'static str, label: &'static str) -> Callback<MouseEvent> {
+    let selection = ui.state.selection;
+    ui.find_on_click(move |world| {
+        let mut all = pickers(world, selection).into_iter();
+        let mut choices = all.find(|picker| picker.key == key)?.choices.into_iter();
+        let choice = choices.find(|choice| choice.label == label && !choice.is_current)?;
+        Some(UiCommand::Act(choice.actions))
+    })
+}
+
 /// Renders one choice of a segmented control.
 pub(super) fn segment(
     label: &'static str,
@@ -170,7 +189,7 @@ pub(super) fn segment(
             data-choice={label.to_ascii_lowercase()}
             aria-pressed={is_current.to_string()}
             aria-describedby={described_by}
-            onclick={(!is_current).then_some(onclick)}
+            {onclick}
         >
             { label }
         </button>

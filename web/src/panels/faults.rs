@@ -1,7 +1,6 @@
 //! The buttons for the most common faults, and for undoing whichever faults are active.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::Action;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::controls::{common_faults, refusal, repairs};
 use raftworks_view::explain::health_check::health_note;
@@ -31,26 +30,24 @@ struct FaultButton {
     note: String,
     /// The position of a switch, or `None` for an ordinary button.
     is_on: Option<bool>,
-    /// `None` disables the button.
-    command: Option<UiCommand>,
+    is_enabled: bool,
 }
 
 fn buttons(world: &ScenarioWorld) -> Vec<FaultButton> {
     let mut buttons = Vec::new();
     for fault in common_faults(world) {
-        let (note, command) = match refusal(world, &fault.actions) {
-            Some(_) => (None, None),
-            None => (
-                health_note(world, &fault.actions),
-                command_for(fault.actions),
-            ),
+        let is_enabled = refusal(world, &fault.actions).is_none();
+        let note = if is_enabled {
+            health_note(world, &fault.actions)
+        } else {
+            None
         };
         buttons.push(FaultButton {
             key: fault.key,
             label: fault.label,
             note: note.unwrap_or_default(),
             is_on: fault.is_on,
-            command,
+            is_enabled,
         });
     }
 
@@ -59,13 +56,22 @@ fn buttons(world: &ScenarioWorld) -> Vec<FaultButton> {
         label: repair.verb.to_owned(),
         note: repair.object,
         is_on: None,
-        command: command_for(repair.actions),
+        is_enabled: !repair.actions.is_empty(),
     }));
     buttons
 }
 
-fn command_for(actions: Vec<Action>) -> Option<UiCommand> {
-    if actions.is_empty() {
+/// Returns the command of the button with this `key`, unless that is disabled.
+fn command_of(world: &ScenarioWorld, key: &str) -> Option<UiCommand> {
+    let mut faults = common_faults(world).into_iter();
+    let actions = match faults.find(|fault| fault.key == key) {
+        Some(fault) => fault.actions,
+        None => {
+            let mut all = repairs(world).into_iter();
+            all.find(|repair| repair.key == key)?.actions
+        }
+    };
+    if actions.is_empty() || refusal(world, &actions).is_some() {
         return None;
     }
     Some(UiCommand::Act(actions))
@@ -73,6 +79,7 @@ fn command_for(actions: Vec<Action>) -> Option<UiCommand> {
 
 impl FaultButton {
     fn render(&self, ui: &UiContext) -> Html {
+        let key = self.key;
         // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
         html! {
             <button
@@ -81,8 +88,8 @@ impl FaultButton {
                 data-command={self.key}
                 role={self.is_on.is_some().then_some("switch")}
                 aria-checked={self.is_on.map(|is_on| is_on.to_string())}
-                aria-disabled={self.command.is_none().then_some("true")}
-                onclick={self.command.clone().map(|command| ui.run_on_click(command))}
+                aria-disabled={(!self.is_enabled).then_some("true")}
+                onclick={ui.find_on_click(move |world| command_of(world, key))}
             >
                 { &self.label }{ " " }<small>{ with_identifiers(&self.note) }</small>
             </button>
