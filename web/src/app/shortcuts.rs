@@ -96,7 +96,10 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
 
     // These two shortcuts also work while the user types in a field.
     if control && matches!(key.as_str(), "k" | "K") {
-        open_palette(ui);
+        // The palette would take the place of a dialog that has unfinished work.
+        if platform::query_selector("dialog[open] [data-unfinished]").is_none() {
+            open_palette(ui);
+        }
         return true;
     }
     if control && key == "Enter" && ui.state.tab == Tab::Build && ui.state.dialog.is_none() {

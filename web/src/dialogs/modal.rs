@@ -1,4 +1,8 @@
 //! Keeps the browser's `<dialog>` element and the UI state in agreement on whether it is open.
+//!
+//! A dialog marks work that closing it would discard, such as a field with typed text, with the
+//! attribute `data-unfinished`. A click outside then moves the focus there, and closes nothing.
+//! Escape and the Close button always close the dialog.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -7,10 +11,11 @@ use raftworks_view::app::state::Dialog;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
+use crate::components::use_player;
 use crate::platform;
 use crate::player::{Playback, Player};
 
-/// Keeps the `<dialog>` element open for as long as a dialog is `shown`.
+/// Keeps the `<dialog>` element open, and playback paused, for as long as a dialog is `shown`.
 ///
 /// Returns a flag that is set when we close the element ourselves. The browser fires the `close`
 /// event asynchronously, and its handler could not otherwise tell who caused it.
@@ -20,9 +25,9 @@ pub(super) fn use_modal(
     dialog_ref: &NodeRef,
     shown: Option<Dialog>,
 ) -> Rc<RefCell<bool>> {
+    use_interruption(player, shown.is_some());
     let is_closing = use_mut_ref(|| false);
 
-    let player = player.clone();
     let dialog_ref = dialog_ref.clone();
     let closing = Rc::clone(&is_closing);
     use_effect_with(shown, move |shown| {
@@ -30,7 +35,6 @@ pub(super) fn use_modal(
             return;
         };
         if shown.is_some() && !dialog.open() {
-            player.update(Playback::interrupt);
             if !platform::has_visible_focus() {
                 // The browser would restore the focus to this button when the dialog closes.
                 platform::blur_focused_button();
@@ -43,6 +47,31 @@ pub(super) fn use_modal(
     });
 
     is_closing
+}
+
+/// Pauses every run that a dialog covers, also one that starts behind it, as a dropped file does.
+#[hook]
+fn use_interruption(player: &Player, is_covered: bool) {
+    let is_playing = *use_player(player, |_, _, playhead| playhead.playing);
+
+    use_effect_with(
+        (is_covered && is_playing, player.clone()),
+        |(is_due, player)| {
+            if *is_due {
+                player.update(Playback::interrupt);
+            }
+        },
+    );
+
+    // A recording closes the dialog that has opened it, without a command that would resume it.
+    let player = player.clone();
+    use_effect_with(is_covered, move |&was_covered| {
+        move || {
+            if was_covered {
+                player.update(Playback::resume);
+            }
+        }
+    });
 }
 
 /// Returns the `cancel` handler. It routes Escape through our own close command, so that the state
@@ -83,7 +112,7 @@ pub(super) struct BackdropHandlers {
     pub(super) onclick: Callback<MouseEvent>,
 }
 
-/// Closes the dialog on a click that begins and ends on the backdrop.
+/// Closes the dialog on a click that begins and ends on the backdrop, unless it has unfinished work.
 ///
 /// The browser also reports a drag between the contents and the backdrop, such as a text selection,
 /// as a click on the backdrop.
@@ -109,8 +138,12 @@ pub(super) fn use_backdrop(dialog_ref: &NodeRef, close: &Callback<()>) -> Backdr
     let dialog_ref = dialog_ref.clone();
     let close = close.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
-        if !is_drag.take() && is_on_backdrop(&event, &dialog_ref) {
-            close.emit(());
+        if is_drag.take() || !is_on_backdrop(&event, &dialog_ref) {
+            return;
+        }
+        match platform::query_selector("dialog[open] [data-unfinished]") {
+            Some(work) => platform::focus(&work),
+            None => close.emit(()),
         }
     });
 

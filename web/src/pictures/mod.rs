@@ -22,6 +22,7 @@ use yew::prelude::*;
 
 use crate::components::{UiContext, button, button_if, text_button, use_player, use_style_sheet};
 use crate::platform;
+use crate::player::Playback;
 
 /// Properties of [`Pictures`].
 #[derive(Properties, PartialEq, Clone)]
@@ -37,9 +38,10 @@ pub(crate) fn Pictures(props: &PicturesProps) -> Html {
     let ui = &props.ui;
     let is_styled = use_style_sheet(&ui.player, "pictures.css");
 
-    // The run stands still behind the dialog, but a seek may have yet to arrive.
-    let shown = use_player(&ui.player, |player, run, _| {
-        (player.generation(), run.moment())
+    // The run stands still behind the dialog, but a seek or a dropped file may have yet to arrive.
+    let shown = use_player(&ui.player, |player, run, playhead| {
+        let run_id = player.read(Playback::run_id);
+        (run_id, player.generation(), run.moment(), playhead.time_us)
     });
     let key = (
         *shown,
@@ -55,7 +57,7 @@ pub(crate) fn Pictures(props: &PicturesProps) -> Html {
         let exporter = Rc::clone(&exporter);
         move |_| {
             Rc::clone(&exporter).prepare();
-            move || exporter.stop()
+            move || exporter.stop_preparing()
         }
     });
 
@@ -182,7 +184,7 @@ fn outcome(exporter: &Rc<Exporter>) -> Html {
         <div class="picture-outcome">
             <p role="status" data-part="picture-status">{ exporter.status.borrow().clone() }</p>
             if let Some(percent) = exporter.progress.get() {
-                <progress max="100" value={percent.to_string()} aria-label={t!("export-working")} />
+                <progress max="100" value={percent.to_string()} aria-label={t!("export-working")} tabindex="-1" data-unfinished="" />
                 { button(t!("page-cancel"), "cancel-animation", "", cancel) }
             }
         </div>

@@ -119,10 +119,10 @@ impl Exporter {
         }
     }
 
-    /// Drops all work in progress, each of which holds a reference to the exporter.
-    pub(super) fn stop(&self) {
+    /// Drops the work on a preview that is no longer shown. A file that the user has asked for is
+    /// still made and downloaded: only Cancel stops that.
+    pub(super) fn stop_preparing(&self) {
         self.preparing.take();
-        self.saving.take();
     }
 
     fn report(&self, status: impl Into<String>) {
