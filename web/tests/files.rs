@@ -65,6 +65,8 @@ async fn undecodable_bytes_are_named_with_their_line() {
     assert!(page.shows("Line 2 of a.raft is not UTF-8 text."));
     drop_bytes(&page, "b.raft", b"\xff\xfe#\0\x00\xd8#\0").await;
     assert!(page.shows("Line 1 of b.raft is not UTF-8 text."));
+    drop_bytes(&page, "c.png", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").await;
+    assert!(page.shows("This file cannot be read as text."));
     assert_eq!(page.digest(), digest);
 
     drop_bytes(&page, "c.raft", "servers 3 # \u{fffd}\n".as_bytes()).await;

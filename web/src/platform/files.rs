@@ -47,9 +47,9 @@ pub fn save_blob(name: &str, blob: &Blob) {
 pub enum ReadError {
     /// The file exceeds the size limit.
     TooLarge,
-    /// The browser could not read the file, which may be a folder.
+    /// The browser could not read the file, which may be a folder, or the file is binary.
     Unreadable,
-    /// The file is in another encoding, or is not text.
+    /// The file is in another encoding.
     Undecodable {
         /// The first line with such bytes, starting at 1.
         line: usize,
@@ -69,6 +69,10 @@ pub async fn read_text(file: &Blob, max_bytes: usize) -> Result<String, ReadErro
     if text.len() != size as usize
         && let Some((before, _)) = text.split_once(char::REPLACEMENT_CHARACTER)
     {
+        // Saving a picture or an archive as UTF-8 would not help.
+        if text.contains('\0') {
+            return Err(ReadError::Unreadable);
+        }
         let line = before.split('\n').count();
         return Err(ReadError::Undecodable { line });
     }
