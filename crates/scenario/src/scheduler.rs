@@ -35,6 +35,8 @@ pub(crate) struct StepScheduler {
     armed: Vec<usize>,
     /// The scheduled [`Schedule::Saved`] steps, in order of time and then of source.
     saved: VecDeque<SavedAction>,
+    /// The source lines of the pending steps that each `take-over` so far has canceled.
+    canceled_lines: Vec<u32>,
 }
 
 /// A scheduled [`Schedule::Saved`] step.
@@ -53,6 +55,7 @@ impl StepScheduler {
             due: Vec::new(),
             armed: Vec::new(),
             saved: VecDeque::new(),
+            canceled_lines: Vec::new(),
             scenario,
         };
 
@@ -205,9 +208,22 @@ impl StepScheduler {
 
     /// Cancels the pending steps that precede step `index` in the source.
     pub(crate) fn cancel_before(&mut self, index: usize) {
+        let due = self.due.iter().map(|&(_, other)| other);
+        let saved = self.saved.iter().map(|other| other.index);
+        for other in due.chain(saved).chain(self.armed.iter().copied()) {
+            if other < index {
+                self.canceled_lines.push(self.scenario.steps[other].line);
+            }
+        }
+
         self.due.retain(|&(_, other)| other >= index);
         self.armed.retain(|&other| other >= index);
         self.saved.retain(|other| other.index >= index);
+    }
+
+    /// Returns the source lines of the canceled steps. Those of the latest `take-over` are last.
+    pub(crate) fn canceled_lines(&self) -> &[u32] {
+        &self.canceled_lines
     }
 
     /// Takes the next step if it is due and binds a name.

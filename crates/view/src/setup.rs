@@ -1,13 +1,18 @@
-//! The writes that give a new cluster its first entries. The user did not send them, so the history
-//! and the card of the user's client leave them out.
+//! The writes that give a new cluster its first entries. The user did not send them, so the history,
+//! and the card and the panel of the user's client, leave them out.
 
 use raftworks_scenario::Scenario;
-use raftworks_sim::Action;
+use raftworks_sim::{Action, Client, ClientId};
 
 /// The steps of the writes.
 pub(crate) const STEPS: &str = "when leader write x=1 to leader\n\
                                 then when reply write x=2\n\
                                 then when reply write x=3\n";
+
+/// Returns whether the request of `client` with this sequence number is one of [`STEPS`].
+pub(crate) fn is_setup_write(scenario: &Scenario, client: &Client, sequence: u64) -> bool {
+    client.id() == ClientId::USER && !client.is_user_request(sequence) && is_new_cluster(scenario)
+}
 
 /// Returns whether `scenario` has a step that acts, other than [`STEPS`] and the saved actions.
 pub(crate) fn has_scripted_action(scenario: &Scenario) -> bool {

@@ -105,3 +105,23 @@ fn the_end_of_a_script_does_not_hide_its_last_action() {
     run.seek_time(Time(1_000_000));
     assert_eq!(newest_line(&run).unwrap(), "Latest: S1 crashes.");
 }
+
+#[test]
+fn a_saved_takeover_names_what_it_cancels_if_the_script_continues() {
+    const CANCELS: &str = "You take over, which cancels line 1 of the script";
+    let saved = "at 2s event 1 take-over\nthen at 2s event 2 crash 1\nat 3s write b=2";
+    for canceled in ["at 6s crash 2", "when snapshot heal", "at 1s every 2s heal"] {
+        let run = run_of(&format!("{canceled}\n{saved}"));
+        assert_script_lines(run, &[(2_000, CANCELS), (3_000, ENDS)]);
+    }
+
+    let run = run_of(&format!("at 7s heal\nat 6s crash 2\n{saved}"));
+    let several = format!("{CANCELS} and other steps");
+    assert_script_lines(run, &[(2_000, &several), (3_000, ENDS)]);
+
+    let nothing_left = run_of(&format!("at 1s crash 2\n{saved}"));
+    assert_script_lines(nothing_left, &[(3_000, ENDS)]);
+
+    let replayed = acted("at 5s event 9 crash 1", 2_000, Action::TakeOver);
+    assert_script_lines(replayed, &[(2_000, CANCELS)]);
+}

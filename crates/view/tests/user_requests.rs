@@ -8,6 +8,9 @@ use raftworks_sim::Time;
 use raftworks_view::app::sandbox::{new_cluster, new_cluster_text};
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink, decode, encode};
 use raftworks_view::explain::journal::{newest_line, spoken_newest_line, user_requests_since};
+use raftworks_view::explain::selection::selection_caption;
+use raftworks_view::panels::inspector::fields;
+use raftworks_view::selection::Selection;
 
 use crate::journal::{assert_story, history};
 
@@ -138,4 +141,59 @@ fn a_scenarios_own_requests_are_listed_but_not_spoken_as_the_users() {
     assert_story(&run, &["Your write x = 3 succeeds", succeeds, succeeds]);
     assert_eq!(spoken_newest_line(&run), format!("Latest: {succeeds}."));
     assert_eq!(user_requests_since(&run, 0).count(), 2);
+}
+
+/// Returns the text of a client's panel.
+fn panel(run: &Run, client: u32) -> String {
+    let world = run.world();
+    let selection = Selection::Client(client);
+    let (mut text, _) = selection_caption(world, world.now(), selection);
+    for field in fields(world, selection) {
+        text = format!("{text} | {}: {}", field.name, field.value);
+    }
+    text.replace('\u{a0}', " ")
+}
+
+#[test]
+fn the_panel_of_a_client_reports_only_the_users_requests() {
+    let mut run = start(&new_cluster_text(5), 3);
+    while run.world().clients()[0].completed() < 3 {
+        run.step_forward();
+        let text = panel(&run, 0);
+        assert!(text.starts_with("Your client is idle. | Your completed requests: 0"));
+        assert!(
+            !text.contains("Last") && !text.contains("Pending"),
+            "{text}"
+        );
+    }
+
+    let leader = run.world().leader().unwrap();
+    let other = leader.0 % 5 + 1;
+    act(&mut run, &format!("partition {leader} | rest"), 1);
+    act(&mut run, &format!("submit write x=4 near {leader}"), 1_000);
+    assert!(panel(&run, 0).contains(&format!("Pending request sent to: S{leader}")));
+    let other_side = format!("submit write x=5 near {other} from client 1");
+    act(&mut run, &other_side, 500);
+    act(&mut run, "heal", 1_000);
+
+    let lost = panel(&run, 0);
+    assert!(lost.contains("Your completed requests: 0"), "{lost}");
+    assert!(lost.contains("Last result: Your write x = 4 is lost"));
+    assert!(panel(&run, 1).ends_with("Client 1’s write x = 5 succeeds"));
+
+    // The first copy succeeds, and the second changes nothing.
+    for _ in 0..2 {
+        act(&mut run, "duplicate request", 1_000);
+        let resent = panel(&run, 0);
+        assert!(resent.contains("Your completed requests: 1"), "{resent}");
+        assert!(resent.ends_with("Your write x = 4 succeeds"), "{resent}");
+    }
+}
+
+#[test]
+fn the_writes_of_a_script_are_not_results_of_the_user() {
+    let mut run = start("servers 3\nat 1s write a=1", 1);
+    run.seek_time(END);
+    let text = panel(&run, 0);
+    assert!(text.contains("requests: 0") && !text.contains("Last"));
 }

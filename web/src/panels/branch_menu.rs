@@ -29,7 +29,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
         .map_or(t!("branch-original"), |branch| &branch.name)
         .to_owned();
     html! {
-        <details class="menu branches up" data-part="branches">
+        <details class="menu branches up" data-part="branches" ontoggle={scroll_to_list}>
             <summary data-action="branches" aria-description={t!("branch-title")}>
                 <span class="clipped">
                     { with_tooltip(&t!("branch-menu", name), Some(t!("branch-title"))) }
@@ -41,6 +41,16 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
                 <p class="quiet">{ t!("branch-hint") }</p>
             </div>
         </details>
+    }
+}
+
+/// Brings the open list into view. In a panel, it unfolds below its button, which may be the last
+/// thing that a phone has room for.
+#[expect(clippy::needless_pass_by_value, reason = "Yew passes events by value")]
+fn scroll_to_list(event: Event) {
+    let menu: web_sys::Element = event.target_unchecked_into();
+    if menu.has_attribute("open") && matches!(menu.closest(".open-panel"), Ok(Some(_))) {
+        menu.scroll_into_view();
     }
 }
 

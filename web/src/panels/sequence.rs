@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 
 use raftworks_scenario::Run;
-use raftworks_sim::{EventKind, Time};
+use raftworks_sim::Time;
 use raftworks_view::app::state::UiChange;
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::display_list::DisplayList;
@@ -67,7 +67,7 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
 
 fn lane_name(ui: &UiContext, lane: usize, servers: usize) -> Html {
     let selection = Selection::from_lane(lane, servers);
-    let name = ui.player.with(|run, _| sequence::lane_name(run, lane));
+    let name = ui.player.with(|run, _| describe::lane(run, lane));
     html! {
         <button
             type="button"
@@ -130,21 +130,7 @@ impl Chart for Sequence {
         self.plot(diagram, run)?.nearest(x, y, reach)
     }
 
-    /// The first half of an arrow leads to its message in flight, and the second to its receiver.
     fn destination(&self, run: &Run, number: u64, time_us: u64) -> Option<(u64, Selection)> {
-        let summaries = run.event_index()?.summaries();
-        let event = run.event_at(number)?;
-
-        // A moment counts events, so the one just after event `n` is `n + 1`.
-        if let EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } = event.kind
-            && let Some(cause) = event.cause
-            && time_us < summaries.get(cause as usize)?.time.0.midpoint(event.time.0)
-        {
-            return Some((cause + 1, Selection::Message(message)));
-        }
-
-        let lane = summaries.get(number as usize)?.lane();
-        let selection = lane.map(|lane| Selection::from_lane(lane, run.server_lanes()));
-        Some((number + 1, selection.unwrap_or_default()))
+        sequence::destination(run, number, Time(time_us))
     }
 }

@@ -16,7 +16,7 @@ use raftworks_sim::{Action, Author, ClientId, Event, EventKind, World};
 
 pub use self::challenge_progress::{ChallengeProgress, SetbackHit};
 use crate::significant::{
-    OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents, WriteFate,
+    OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents, UserResults, WriteFate,
 };
 use crate::{Caption, Details, Invitation, Scenario, Schedule, Script, UpcomingStep};
 
@@ -418,6 +418,13 @@ impl ScenarioWorld {
         let record = self.history().get_by_sequence(client, sequence)?;
         let requests = &self.significant.as_ref()?.requests;
         Some(requests.followed(record.number)?.fate)
+    }
+
+    /// Returns the results of the user's requests at `client`, once one of them has ended. Only a
+    /// run [with an event index](crate::Run::with_event_index) records them.
+    pub fn user_results(&self, client: ClientId) -> Option<&UserResults> {
+        let all = &self.significant.as_ref()?.user_results;
+        all.iter().find(|results| results.client == client)
     }
 
     /// Returns the index at which a manual client's command took effect, or else that of its latest

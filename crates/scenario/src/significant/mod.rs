@@ -23,6 +23,7 @@ mod script_progress;
 mod side_clients;
 mod tracker;
 mod user_requests;
+mod user_results;
 
 use raftworks_core::{Index, Position, ServerId, StepDownReason, Term};
 use raftworks_sim::{
@@ -37,6 +38,7 @@ pub use self::script_progress::ScriptEnd;
 pub use self::side_clients::{SideClients, SideWrite};
 pub(crate) use self::tracker::SignificantEvents;
 pub use self::user_requests::RequestStage;
+pub use self::user_results::UserResults;
 
 /// Something that has happened in a run and is worth reporting.
 #[derive(Clone, PartialEq, Eq, Debug)]

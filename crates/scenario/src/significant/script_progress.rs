@@ -9,6 +9,14 @@ use crate::StepScheduler;
 pub enum ScriptEnd {
     /// The user took over, which canceled the remaining steps.
     Stopped,
+    /// The user took over without stopping a script: they canceled only saved actions, or a saved
+    /// `take-over` has pending steps on later lines.
+    Canceled {
+        /// The first source line with a canceled step.
+        line: u32,
+        /// Whether steps on other lines were canceled too.
+        has_others: bool,
+    },
     /// The steps with `every` had their last turn before the scenario's `until`.
     LastRepetition,
     /// No step remains.
@@ -20,6 +28,8 @@ pub enum ScriptEnd {
 pub(super) struct ScriptProgress {
     has_steps: bool,
     repeats: bool,
+    /// The number of steps that had been canceled.
+    canceled: usize,
 }
 
 impl ScriptProgress {
@@ -27,6 +37,7 @@ impl ScriptProgress {
         ScriptProgress {
             has_steps: scheduler.has_written_steps(),
             repeats: scheduler.has_repeating_step(),
+            canceled: scheduler.canceled_lines().len(),
         }
     }
 
@@ -63,6 +74,15 @@ impl ScriptProgress {
                 Some(Author::User) => ScriptEnd::Stopped,
                 _ => ScriptEnd::Finished,
             });
+            return;
+        }
+
+        let canceled = &scheduler.canceled_lines()[before.canceled..];
+        if taken_over_by == Some(Author::User)
+            && let Some(&line) = canceled.iter().min()
+        {
+            let has_others = canceled.iter().any(|&other| other != line);
+            report(ScriptEnd::Canceled { line, has_others });
         }
     }
 }

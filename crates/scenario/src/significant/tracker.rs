@@ -13,6 +13,7 @@ use raftworks_sim::{
 use super::overwritten::OverwrittenEntries;
 use super::script_progress::ScriptProgress;
 use super::user_requests::UserRequests;
+use super::user_results::{self, UserResults};
 use super::{JoinStage, SideClients, SignificantEvent};
 use crate::StepScheduler;
 
@@ -27,6 +28,7 @@ pub(crate) struct SignificantEvents {
     /// The pre-candidates that were refused in their current round because there is a leader.
     refused: Vec<ServerId>,
     pub(crate) requests: UserRequests,
+    pub(crate) user_results: Vec<UserResults>,
     pub(crate) overwritten: OverwrittenEntries,
     pub(crate) side_clients: SideClients,
     script: ScriptProgress,
@@ -83,6 +85,7 @@ impl SignificantEvents {
             self.observe_pre_vote(world, server, note);
         }
         self.requests.observe(world, history, &mut self.latest);
+        user_results::observe(&mut self.user_results, world, &self.latest);
         self.side_clients.observe(world, &self.latest);
         self.script.observe(world, scheduler, |end| {
             self.latest.push(SignificantEvent::Script(end));

@@ -83,6 +83,7 @@ selected-gone = It is not in flight at this time.
 selected-idle = { $client } is idle.
 selected-waiting = { $client } is waiting.
 selected-pending = Its { $request } has no result yet.
+selected-steady-load = { $client } is the steady load.
 selected-generates = { $client } generates load.
 selected-note = { $buttons }: { $note }.
 selected-link-to = Link to

@@ -325,6 +325,8 @@ action-heal = Heal the network: all links are restored.
 action-settle = Stop all faults on { $servers }; faults elsewhere remain.
 action-settle-all = Stop all faults on all servers.
 action-take-over = You take over: the rest of the scenario is skipped.
+take-over-cancels = You take over, which cancels line { $line } of the script
+    .several = You take over, which cancels line { $line } of the script and other steps
 action-write = You write { $key } = { $value }.
 action-write-queued = You queue the write { $key } = { $value } behind your pending request.
 action-write-to = You write { $key } = { $value } via { $servers }.

@@ -10,6 +10,8 @@ sequence-folded = { $count ->
 }
 sequence-unfold = Heartbeats
 sequence-unfold-title = Expand heartbeats that had no effect
+sequence-dropped = dropped
+sequence-held = held
 sequence-cut = links cut
 sequence-healed = links restored
 sequence-spoken = Sequence diagram with { $events } events in { $lanes } lanes. The caption above describes the current event. Use the arrow keys to step through events.

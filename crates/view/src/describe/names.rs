@@ -1,9 +1,10 @@
 //! Short names for values that appear throughout the UI, such as server roles, message
 //! kinds, client responses and configurations.
 
+use raftworks_scenario::Run;
 use raftworks_sim::{
     Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, Invocation, MessageId,
-    MessageKind, Payload, Quorums, ReadMode, ResponseBody, Role, ServerId,
+    MessageKind, Payload, Quorums, ReadMode, ResponseBody, Role, ServerId, World,
 };
 
 use super::participants::address;
@@ -187,13 +188,28 @@ pub fn delivery_name(outcome: DeliveryOutcome) -> &'static str {
     }
 }
 
-/// Returns the short name of a lane, such as `S1`. The first `servers` lanes belong to servers, and
-/// the rest to clients.
-pub fn lane(lane: usize, servers: usize) -> String {
-    match lane.checked_sub(servers) {
+/// Returns the short name of a lane, such as `S1`. The lanes of the servers come first, and then
+/// those of the clients.
+pub fn lane(run: &Run, lane: usize) -> String {
+    match lane.checked_sub(run.server_lanes()) {
         None => format!("S{}", lane + 1),
-        Some(client) => client_lane(client as u32),
+        Some(client) => client_in(run.latest(), client as u32),
     }
+}
+
+/// Returns whether `client` is the one that the Steady load button starts.
+pub fn is_steady_load(world: &World, client: u32) -> bool {
+    world
+        .load_client()
+        .is_some_and(|load| load.id().0 == client)
+}
+
+/// Like [`client_lane`], but names the steady load of `world` as its button does.
+pub fn client_in(world: &World, client: u32) -> String {
+    if is_steady_load(world, client) {
+        return t!("sequence-load").to_owned();
+    }
+    client_lane(client)
 }
 
 /// Returns the short name of a client. Client 0 is the user's.

@@ -203,6 +203,11 @@ fn event_text(event: &SignificantEvent, is_two_way: bool, scenario: &Scenario) -
         },
         SignificantEvent::Script(end) => match end {
             ScriptEnd::Stopped => t!("journal-script.stopped").to_owned(),
+            ScriptEnd::Canceled {
+                line,
+                has_others: false,
+            } => t!("take-over-cancels", line),
+            ScriptEnd::Canceled { line, .. } => t!("take-over-cancels.several", line),
             ScriptEnd::LastRepetition => {
                 t!(
                     "journal-script.repeated",
@@ -218,7 +223,12 @@ fn does(server: ServerId, label: &str) -> String {
     format!("S{server} {label}")
 }
 
-fn request_text(client: ClientId, invocation: &Invocation, stage: &RequestStage) -> String {
+/// Describes a stage of a request, as in "your write x = 4 succeeds".
+pub(crate) fn request_text(
+    client: ClientId,
+    invocation: &Invocation,
+    stage: &RequestStage,
+) -> String {
     let operation = describe::request(invocation);
     let request = match client {
         ClientId::USER => t!("request-yours", request = operation),

@@ -11,6 +11,7 @@ use crate::controls::is_isolated;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
 use crate::panels::upcoming::is_receiver_down;
 use crate::selection::Selection;
+use crate::setup::is_setup_write;
 use crate::{describe, i18n, t};
 
 /// The number of characters that fit between the headline and the buttons.
@@ -237,9 +238,13 @@ fn message(world: &ScenarioWorld, id: MessageId, now: Time) -> Vec<String> {
 }
 
 fn client(world: &ScenarioWorld, id: u32) -> Option<Vec<String>> {
-    let pending = world.clients().get(id as usize)?.current();
+    let sender = world.clients().get(id as usize)?;
+    let pending = sender.in_flight().iter().find(|operation| {
+        !is_setup_write(world.scenario(), sender, operation.invocation.sequence())
+    });
     let client = describe::client_name(id);
     Some(match pending {
+        _ if describe::is_steady_load(world, id) => vec![t!("selected-steady-load", client)],
         _ if !world.is_manual_client(ClientId(id)) => vec![t!("selected-generates", client)],
         None => vec![t!("selected-idle", client)],
         Some(operation) => vec![

@@ -6,9 +6,10 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::notation::{DisplayMicros, Percent};
 use raftworks_sim::{
-    Body, Client, Command, Entry, Host, InFlightMessage, Invocation, Packet, ServerId,
+    Body, Client, ClientId, Command, Entry, Host, InFlightMessage, Invocation, Packet, ServerId,
 };
 
+use crate::explain::journal::request_text;
 use crate::markup::shorten;
 use crate::selection::Selection;
 use crate::{describe, t};
@@ -50,7 +51,10 @@ pub fn fields(world: &ScenarioWorld, selection: Selection) -> Vec<InspectorField
         Selection::Server(id) => world.host(id).map(server_fields),
         Selection::Link(a, b) => link_fields(world, a, b),
         Selection::Message(id) => world.in_flight_message(id).map(message_fields),
-        Selection::Client(id) => world.clients().get(id as usize).map(client_fields),
+        Selection::Client(id) => {
+            let client = world.clients().get(id as usize);
+            client.map(|client| client_fields(world, client))
+        }
         Selection::Cluster | Selection::Nothing => None,
     };
     fields.unwrap_or_default()
@@ -131,22 +135,47 @@ fn link_fields(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<In
     Some(fields)
 }
 
-fn client_fields(client: &Client) -> Vec<InspectorField> {
+fn client_fields(world: &ScenarioWorld, client: &Client) -> Vec<InspectorField> {
+    // A client that the user operates reports only their requests, and not those of the scenario.
+    let is_yours = !world.is_recording()
+        && (client.id() == ClientId::USER || client.last_user_request().is_some());
+    let mut fields = if is_yours {
+        user_results(world, client.id())
+    } else {
+        all_results(client)
+    };
+
     let leader = t!("panel-server", server = client.leader_hint());
-    let mut fields = vec![
-        field(t!("inspector-completed"), &client.completed()),
-        field(t!("inspector-assumed-leader"), &leader),
-    ];
+    fields.insert(1, field(t!("inspector-assumed-leader"), &leader));
 
-    if let Some((invocation, response)) = client.last_completed() {
-        let result = format!("{invocation}: {}", describe::response_name(response));
-        fields.push(field(t!("inspector-last"), &result));
-    }
-
-    if let Some(operation) = client.current().filter(|operation| operation.attempts > 0) {
+    let mut pending = client.in_flight().iter();
+    let oldest = pending
+        .find(|operation| !is_yours || client.is_user_request(operation.invocation.sequence()));
+    if let Some(operation) = oldest.filter(|operation| operation.attempts > 0) {
         let target = t!("panel-server", server = operation.target);
         fields.push(field(t!("inspector-sent-to"), &target));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));
+    }
+    fields
+}
+
+fn user_results(world: &ScenarioWorld, client: ClientId) -> Vec<InspectorField> {
+    let Some(results) = world.user_results(client) else {
+        return vec![field(t!("inspector-completed.yours"), &0)];
+    };
+    let (request, stage) = &results.latest;
+    let latest = describe::capitalize(&request_text(client, request, stage));
+    vec![
+        field(t!("inspector-completed.yours"), &results.completed),
+        field(t!("inspector-last"), &latest),
+    ]
+}
+
+fn all_results(client: &Client) -> Vec<InspectorField> {
+    let mut fields = vec![field(t!("inspector-completed"), &client.completed())];
+    if let Some((invocation, response)) = client.last_completed() {
+        let result = format!("{invocation}: {}", describe::response_name(response));
+        fields.push(field(t!("inspector-last"), &result));
     }
     fields
 }

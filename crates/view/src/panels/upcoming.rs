@@ -7,7 +7,7 @@ use raftworks_sim::{
     Selector, ServerId, Time, UpcomingEvent, UpcomingKind,
 };
 
-use crate::describe::{self, client_lane, client_name, message_name};
+use crate::describe::{self, client_in, client_name, message_name};
 use crate::i18n::{self, duration};
 use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
@@ -222,7 +222,9 @@ fn local_work_row(key: String, server: ServerId, text: String, timing: Timing) -
 fn client_row(world: &ScenarioWorld, id: u32, timing: Timing) -> UpcomingRow {
     let client = world.clients().get(id as usize);
     let awaits_response = client.is_some_and(|client| client.current().is_some());
-    let text = if awaits_response {
+    let text = if describe::is_steady_load(world, id) {
+        t!("panel-coming-load").to_owned()
+    } else if awaits_response {
         t!("panel-coming-retry", client = client_name(id))
     } else {
         t!("panel-coming-request", client = client_name(id))
@@ -313,7 +315,7 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
     let id = in_flight.id;
     let endpoint = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),
-        Address::Client(client) => client_lane(client.0),
+        Address::Client(client) => client_in(world, client.0),
     };
 
     let outcome = outcome_text(world, in_flight);

@@ -4,17 +4,20 @@
 use std::ops::Range;
 
 use raftworks_scenario::{EventIndex, EventSummary, EventTag, Run};
-use raftworks_sim::Time;
+use raftworks_sim::{Action, InFlightMessage, Time};
 
 use super::axis::AXIS_HEIGHT;
 use super::viewport::ViewWindow;
 use crate::markup::svg::Point;
+use crate::selection::lane_of_address;
 
 /// Limits on the search past the end of the window for messages that were sent inside it.
 const LOOKAHEAD_US: f64 = 200_000.0;
 const MAX_LOOKAHEAD_EVENTS: u64 = 2_000;
 /// Distance by which hit testing favors a marker, and disfavors a cluster-wide event, in pixels.
 const HIT_BIAS: f64 = 2.0;
+/// Maximum distance from the end of a lost or held message to its receiver's lane, in pixels.
+const MAX_SHORTFALL: f64 = 9.0;
 
 /// Maps the visible part of a run to pixel coordinates.
 pub struct Plot<'a> {
@@ -129,14 +132,50 @@ impl<'a> Plot<'a> {
             y: self.y_of(sender)?,
         };
 
-        // A lost message stops half a row short of its receiver. Halfway there, it could end on the
-        // lane of a server in between.
         let end_y = match summary.tag {
-            EventTag::Lost => y - (self.row_height() / 2.0).copysign(y - from.y),
+            EventTag::Lost => self.short_of(y, from),
             _ => y,
         };
         let to = Point { x, y: end_y };
         Some(EventGeometry::Arrow { from, to })
+    }
+
+    /// Returns the y coordinate at which a message stops that does not reach the lane at `y`. It is
+    /// much nearer to that lane than to any other, so that the receiver is clear.
+    fn short_of(&self, y: f64, from: Point) -> f64 {
+        let shortfall = MAX_SHORTFALL.min(self.row_height() / 4.0);
+        y - shortfall.copysign(y - from.y)
+    }
+
+    /// Returns the point at which `message` was sent, and that on its receiver's lane at `now`.
+    pub(super) fn ends_of(&self, message: &InFlightMessage, now: Time) -> Option<(Point, Point)> {
+        let point = |time, address| {
+            let y = self.y_of(lane_of_address(address, self.run.server_lanes()))?;
+            let x = self.x_at(time);
+            Some(Point { x, y })
+        };
+        // Releasing a message shifts its own `sent_at`.
+        let sent_at = self.summary(message.sent_in)?.time;
+        Some((point(sent_at, message.id.from)?, point(now, message.id.to)?))
+    }
+
+    /// Returns the messages that are still held at the end of the run, with the ends of their
+    /// arrows. Each waits beside its receiver.
+    pub(super) fn held_messages(
+        &self,
+    ) -> impl Iterator<Item = (&'a InFlightMessage, Point, Point)> {
+        let messages = self.run.latest().in_flight_messages();
+        messages.filter_map(|message| {
+            message.held_at?;
+            if message.clogged && self.folds_in_flight(message) {
+                return None;
+            }
+            let (from, to) = self.ends_of(message, self.run.frontier_time())?;
+            // At the very end of the run, the playhead would cover its symbol.
+            let x = (to.x - MAX_SHORTFALL).max(from.x);
+            let y = self.short_of(to.y, from);
+            Some((message, from, Point { x, y }))
+        })
     }
 
     /// Returns the index of the visible event nearest to (`x`, `y`), within `reach` pixels.
@@ -164,6 +203,16 @@ impl<'a> Plot<'a> {
             let distance = distance(geometry, Point { x, y });
             if distance <= reach && best.is_none_or(|(nearest, _)| distance < nearest) {
                 best = Some((distance, number));
+            }
+        }
+
+        // No event ends the arrow of a held message, so it stands for the action that held it.
+        for (message, from, to) in self.held_messages() {
+            let distance = distance(EventGeometry::Arrow { from, to }, Point { x, y });
+            if distance <= reach && best.is_none_or(|(nearest, _)| distance < nearest) {
+                let hold = Action::Hold(message.id);
+                let held = self.run.actions().iter().find(|taken| taken.action == hold);
+                best = Some((distance, held.map_or(message.sent_in, |taken| taken.number)));
             }
         }
         best.map(|(_, number)| number)

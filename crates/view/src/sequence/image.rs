@@ -3,7 +3,8 @@
 use raftworks_sim::Time;
 
 use super::display_list::{DisplayList, Layer, PAINTS, Paint, Rect, ShapeStyle};
-use super::{Highlight, Plot, Transcript, draw, lane_name};
+use super::{Highlight, Plot, Transcript, draw};
+use crate::describe;
 
 /// Width reserved for the lane names, in CSS pixels.
 pub const LANE_NAMES_WIDTH: f64 = 64.0;
@@ -24,7 +25,7 @@ pub fn markup(plot: &Plot<'_>, now: Time) -> String {
     };
     names.rect(ShapeStyle::fill(Layer::Background, Paint::Surface), column);
     for (lane, y) in plot.lanes() {
-        let name = lane_name(plot.run, lane);
+        let name = describe::lane(plot.run, lane);
         names.label(Paint::Ink, 12.0 - LANE_NAMES_WIDTH, y + 4.0, name);
     }
 

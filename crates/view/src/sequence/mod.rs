@@ -32,13 +32,12 @@ use coordinates::EventGeometry;
 pub use coordinates::Plot;
 use display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use raftworks_scenario::Run;
-use raftworks_sim::{Term, Time};
+use raftworks_sim::{Action, EventKind, Term, Time};
 pub use transcript::Transcript;
 use viewport::ViewWindow;
 
 use crate::markup::term_colors;
 use crate::selection::Selection;
-use crate::{describe, t};
 
 /// The line across all lanes that marks a violation, at any zoom.
 const VIOLATION_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Bad).width_px(2.5);
@@ -63,18 +62,6 @@ pub struct Framing {
     pub unfolds_heartbeats: bool,
 }
 
-/// Returns the name of a lane, such as `S1`.
-pub fn lane_name(run: &Run, lane: usize) -> String {
-    let servers = run.server_lanes();
-    let load = run.world().load_client();
-    if load
-        .is_some_and(|load| Selection::from_lane(lane, servers) == Selection::Client(load.id().0))
-    {
-        return t!("sequence-load").to_owned();
-    }
-    describe::lane(lane, servers)
-}
-
 /// Renders the visible part of the run, with the playhead at `now`.
 pub fn draw(
     plot: &Plot<'_>,
@@ -95,6 +82,52 @@ pub fn draw(
     axis::draw_playhead(&mut list, plot.window, now);
     list.finish();
     list
+}
+
+/// Returns the moment to seek to and the thing to select after a click on event `number`, at the
+/// `clicked` time.
+///
+/// The arrow of a message leads to that message in flight. Only the second half of one that arrives
+/// leads to its receiver.
+pub fn destination(run: &Run, number: u64, clicked: Time) -> Option<(u64, Selection)> {
+    let summaries = run.event_index()?.summaries();
+    let event = run.event_at(number)?;
+
+    // A moment counts events, so the one just after event `n` is `n + 1`.
+    match event.kind {
+        EventKind::Lost { message, .. }
+        | EventKind::Acted {
+            action: Action::Drop(message),
+            skipped: None,
+            ..
+        } => return Some((number, Selection::Message(message))),
+        EventKind::Acted {
+            action: Action::Hold(message),
+            skipped: None,
+            ..
+        } => {
+            // Releasing the message in the past would start a branch.
+            let is_in_flight = run.world().in_flight_message(message).is_some();
+            let moment = if is_in_flight {
+                run.moment()
+            } else {
+                number + 1
+            };
+            return Some((moment, Selection::Message(message)));
+        }
+        EventKind::Delivered { message, .. } => {
+            if let Some(cause) = event.cause
+                && clicked.0 < summaries.get(cause as usize)?.time.0.midpoint(event.time.0)
+            {
+                return Some((cause + 1, Selection::Message(message)));
+            }
+        }
+        _ => {}
+    }
+
+    let lane = summaries.get(number as usize)?.lane();
+    let selection = lane.map(|lane| Selection::from_lane(lane, run.server_lanes()));
+    Some((number + 1, selection.unwrap_or_default()))
 }
 
 /// Returns the color of a term.

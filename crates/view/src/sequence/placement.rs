@@ -1,4 +1,5 @@
-//! Places the labels of the sequence diagram so that none covers another label or the time axis.
+//! Places the labels of the sequence diagram so that none covers another label, the end of a
+//! message that has not arrived, or the time axis.
 
 use super::Plot;
 use super::axis::{AXIS_HEIGHT, TIME_LABEL_BOTTOM};
@@ -87,13 +88,23 @@ fn draw_pill(list: &mut DisplayList, style: ShapeStyle, bounds: Rect, inset: f64
     }
 }
 
-/// The rectangles that labels occupy so far.
+/// The rectangles that labels and symbols occupy so far.
 #[derive(Default)]
 pub(super) struct LabelPlacer {
     taken: Vec<Rect>,
 }
 
 impl LabelPlacer {
+    /// Keeps later labels off a symbol that extends `reach` pixels from its `center`.
+    pub(super) fn keep_clear(&mut self, center: Point, reach: f64) {
+        self.taken.push(Rect {
+            left: center.x - reach,
+            top: center.y - reach,
+            width: 2.0 * reach,
+            height: 2.0 * reach,
+        });
+    }
+
     /// Draws `text` at the first of `positions` that is free, and returns that position. Draws
     /// nothing if they are all taken, out of view or on the time axis.
     pub(super) fn place(

@@ -1,12 +1,13 @@
 //! Tests that the sequence diagram matches the run it is drawn from.
 
 use raftworks_scenario::{EventTag, Run};
-use raftworks_sim::{Action, EventKind, Selector, ServerId, Time};
+use raftworks_sim::{Action, EventKind, MessageId, Selector, ServerId, Time};
 
 use super::display_list::{DiagramShape, DisplayList, Layer, PAINTS, Paint, Rect};
 use super::placement::{badge_width, overlap};
 use super::viewport::ViewWindow;
-use super::{EventGeometry, Highlight, Plot, Transcript, draw};
+use super::{EventGeometry, Highlight, Plot, Transcript, destination, draw};
+use crate::markup::svg::Point;
 use crate::run_of;
 use crate::selection::Selection;
 
@@ -130,8 +131,7 @@ fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
         };
         let rows_to = |lane| (plot.y_of(lane).unwrap() - to.y).abs() / plot.row_height();
         let receiver = summary.lane().unwrap();
-        assert!(rows_to(receiver) < 0.51);
-        assert!((0..5).all(|lane| rows_to(lane) > 0.49));
+        assert!((0.05..0.26).contains(&rows_to(receiver)));
         receivers.insert(receiver);
     }
     assert!(receivers.is_superset(&[0, 3, 4].into()), "{receivers:?}");
@@ -362,4 +362,103 @@ fn an_event_at_the_start_of_the_run_is_labeled() {
     let later = labels_with("at 1us timeout 2");
     assert_eq!(labels_with("at 0us timeout 2"), later);
     assert_ne!(labels_with(""), later);
+}
+
+/// Returns a run in which the user has applied `act` to the first message from S1 to S4 that is in
+/// flight after `time_us`, and that message.
+fn singled_out(time_us: u64, act: fn(MessageId) -> Action) -> (Run, MessageId) {
+    let mut run = run_of("servers 5\nlatency 10ms\nat 30ms timeout 1\n", time_us);
+    let id = loop {
+        run.step_forward();
+        let mut ids = run.world().in_flight_messages().map(|message| message.id);
+        if let Some(id) = ids.find(|id| id.to == raftworks_sim::Address::Server(ServerId(4))) {
+            break id;
+        }
+    };
+    let now = run.world().now();
+    run.act(now, act(id));
+    run.seek_time(now.after_us(35_000));
+    (run, id)
+}
+
+#[track_caller]
+fn assert_uncovered(list: &DisplayList, symbol: Point) {
+    for label in list.labels.iter().filter(|label| label.centered) {
+        let is_beside = (label.x - symbol.x).abs() >= badge_width(&label.text) / 2.0 + 4.0;
+        let is_above_or_below = (label.y - 4.0 - symbol.y).abs() >= 12.0;
+        assert!(
+            is_beside || is_above_or_below,
+            "{label:?} covers {symbol:?}"
+        );
+    }
+}
+
+/// Returns the moment and the selection that a click on `at` leads to.
+fn click(plot: &Plot<'_>, at: Point) -> (u64, Selection) {
+    let number = plot.nearest(at.x, at.y, 9.0).unwrap();
+    let time = Time(plot.window.position_at(at.x, plot.width) as u64);
+    destination(plot.run, number, time).unwrap()
+}
+
+#[test]
+fn a_dropped_vote_request_or_heartbeat_is_named_and_opens() {
+    for time_us in [0, 320_000] {
+        let (run, id) = singled_out(time_us, Action::Drop);
+        let taken = &run.actions()[0];
+        let plot = plot(&run, window_around(taken.time.0 as f64));
+        let geometry = plot.geometry(plot.summary(taken.number).unwrap());
+        let Some(EventGeometry::Arrow { from, to }) = geometry else {
+            panic!("a message");
+        };
+
+        let list = render(&plot);
+        assert!(texts(&list).contains(&"dropped"), "{:?}", texts(&list));
+        assert_uncovered(&list, to);
+        for at in [to, from.lerp(to, 0.8)] {
+            let (moment, selection) = click(&plot, at);
+            assert_eq!(selection, Selection::Message(id));
+            assert!(selection.exists_in(&run.world_at(moment)));
+        }
+    }
+}
+
+#[test]
+fn a_held_vote_request_or_heartbeat_waits_beside_its_receiver_and_opens() {
+    for time_us in [0, 320_000] {
+        let (mut run, id) = singled_out(time_us, Action::Hold);
+        let window = window_around(run.actions()[0].time.0 as f64);
+
+        // It stays in the diagram after a rewind.
+        for moment in [run.moment(), run.moment() - 2] {
+            run.seek(moment);
+            let plot = plot(&run, window);
+            let (_, _, to) = plot.held_messages().next().unwrap();
+            assert!((plot.y_of(3).unwrap() - to.y).abs() < 10.0);
+
+            let list = render(&plot);
+            assert!(texts(&list).contains(&"held"), "{:?}", texts(&list));
+            assert_uncovered(&list, to);
+            assert_eq!(click(&plot, to), (moment, Selection::Message(id)));
+        }
+    }
+}
+
+#[test]
+fn a_vote_request_that_a_fault_stops_has_a_visible_cross_that_opens_it() {
+    for fault in ["partition 1 2 3 | rest", "crash 4", "set 1 -> 4 loss 100%"] {
+        let text = format!("servers 5\nlatency 10ms\nat 1ms {fault}\nat 30ms timeout 1\n");
+        let run = run_of(&text, 45_000);
+        let plot = plot(&run, window_around(30_000.0));
+        let mut summaries = plot.event_index.summaries().iter();
+        let lost =
+            summaries.find(|summary| summary.message().is_some() && summary.lane() == Some(3));
+        let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(lost.unwrap()) else {
+            panic!("a message");
+        };
+
+        assert_uncovered(&render(&plot), to);
+        let (moment, selection) = click(&plot, to);
+        assert!(matches!(selection, Selection::Message(_)), "{fault}");
+        assert!(selection.exists_in(&run.world_at(moment)));
+    }
 }

@@ -189,6 +189,13 @@ fn has_script_ended(end: ScriptEnd, before: &ScenarioWorld, after: &ScenarioWorl
 
     match end {
         ScriptEnd::Stopped => is_over && is_taken_over,
+        ScriptEnd::Canceled { line, .. } => {
+            let is_pending = |world: &ScenarioWorld| {
+                let steps = world.upcoming_steps();
+                steps.iter().any(|next| next.step.line == line)
+            };
+            is_taken_over && !is_over && is_pending(before) && !is_pending(after)
+        }
         ScriptEnd::Finished => is_over && !is_taken_over,
         ScriptEnd::LastRepetition => {
             let until = after.scenario().until;

@@ -22,7 +22,7 @@ use crate::describe::{LabelKind, Tone};
 use crate::markup::svg::Drawing;
 use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
-use crate::setup::is_new_cluster;
+use crate::setup::is_setup_write;
 use crate::t;
 
 /// The distance from a card to the mark around it, and to the text in it, in pixels.
@@ -122,8 +122,7 @@ impl CardText {
         }
 
         // The writes that prepare a new cluster must not displace those of the user.
-        let has_setup = client.id() == ClientId::USER && is_new_cluster(cx.world.scenario());
-        let is_shown = |sequence| !has_setup || client.is_user_request(sequence);
+        let is_shown = |sequence| !is_setup_write(cx.world.scenario(), client, sequence);
 
         let mut in_flight = client
             .in_flight()

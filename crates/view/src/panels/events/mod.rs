@@ -141,7 +141,7 @@ pub fn events(
     let servers = run.server_lanes();
     let rows = row_range.zip(numbers).filter_map(|(row, number)| {
         let summary = index.summaries().get(number as usize)?;
-        let lane = summary.lane().map(|lane| describe::lane(lane, servers));
+        let lane = summary.lane().map(|lane| describe::lane(run, lane));
         Some(EventRow {
             row,
             number,

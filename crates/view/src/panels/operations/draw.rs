@@ -3,7 +3,6 @@
 use raftworks_sim::Time;
 
 use super::{BarStatus, HistoryDiagram, Lane, OperationBar};
-use crate::describe;
 use crate::markup::svg::Point;
 use crate::selection::Selection;
 use crate::sequence::Highlight;
@@ -52,7 +51,8 @@ impl HistoryDiagram {
         let mut list = DisplayList::new(width, height);
         draw_axis(&mut list, window);
         for lane in self.lanes() {
-            draw_lane(&mut list, &lane, highlight.selection);
+            let name = self.names[lane.client as usize].clone();
+            draw_lane(&mut list, &lane, name, highlight.selection);
         }
 
         let x_of = |us: u64| window.x_of(us, width);
@@ -125,7 +125,7 @@ impl HistoryDiagram {
     }
 }
 
-fn draw_lane(list: &mut DisplayList, lane: &Lane, selection: Selection) {
+fn draw_lane(list: &mut DisplayList, lane: &Lane, name: String, selection: Selection) {
     let Lane {
         client,
         top,
@@ -145,7 +145,6 @@ fn draw_lane(list: &mut DisplayList, lane: &Lane, selection: Selection) {
     let edge = ShapeStyle::stroke(Layer::Lanes, Paint::Line);
     list.horizontal_line(edge, top, 0.0..width);
 
-    let name = describe::lane(client as usize, 0);
     let label = list.label(Paint::Muted, LABEL_INDENT, top + LANE_LABEL_BASELINE, name);
     label.has_halo = true;
 }

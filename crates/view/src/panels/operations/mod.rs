@@ -77,6 +77,8 @@ pub struct HistoryDiagram {
     pub bars: Vec<OperationBar>,
     /// Number of lines in each client's lane.
     lines: Vec<usize>,
+    /// The name of each client's lane.
+    names: Vec<String>,
 }
 
 /// The vertical extent of a client's lane, in pixels.
@@ -132,6 +134,9 @@ impl HistoryDiagram {
         let mut diagram = HistoryDiagram {
             bars: Vec::new(),
             lines: vec![1; clients],
+            names: (0..clients as u32)
+                .map(|client| describe::client_in(world, client))
+                .collect(),
         };
         let mut lanes: Vec<Vec<Line>> = vec![Vec::new(); clients];
         let us_per_px = to_us.saturating_sub(from_us).max(1) as f64 / width.max(1.0);

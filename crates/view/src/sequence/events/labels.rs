@@ -5,7 +5,7 @@
 
 use raftworks_scenario::EventTag;
 
-use super::{Arrow, DOT_RADIUS, paint_of};
+use super::{Arrow, DOT_RADIUS, End, paint_of};
 use crate::describe::{Label, Tone, WordsKind};
 use crate::markup::svg::Point;
 use crate::selection::lane_of_address;
@@ -23,6 +23,32 @@ const LABEL_OFFSET: f64 = 17.0;
 const LABEL_OVERHANG: f64 = 8.0;
 /// Distance from the bottom edge to the middle of a partition's label, in pixels.
 const PARTITION_LABEL_OFFSET: f64 = 9.0;
+/// Distance from the end of an arrow to the edge of the label about its fate, in pixels.
+const END_LABEL_GAP: f64 = 7.0;
+/// Distance by which that label moves away from the receiver's lane, in pixels.
+const END_LABEL_RISE: f64 = 5.0;
+
+/// Names the fate of each dropped or held message, beside the end of its arrow.
+pub(super) fn label_ends(list: &mut DisplayList, placer: &mut LabelPlacer, arrows: &[&Arrow<'_>]) {
+    let mut labeled = Vec::new();
+    for arrow in arrows {
+        let text = match arrow.end {
+            End::Dropped => t!("sequence-dropped"),
+            End::Held => t!("sequence-held"),
+            End::Normal | End::Lost => continue,
+        };
+        // The messages on a clogged link all end in one point.
+        if labeled.contains(&arrow.to) {
+            continue;
+        }
+        labeled.push(arrow.to);
+
+        let reach = badge_width(text) / 2.0 + END_LABEL_GAP;
+        let dy = END_LABEL_RISE.copysign(arrow.from.y - arrow.to.y);
+        let positions = [-reach, reach].map(|dx| arrow.to.offset(dx, dy));
+        placer.place(list, text, Badge::Note, &positions);
+    }
+}
 
 /// Labels the decisions and partitions before the playhead.
 pub(super) fn label_decisions(

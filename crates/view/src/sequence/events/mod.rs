@@ -6,7 +6,7 @@ mod labels;
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
 
-use self::labels::{label_arrows, label_decisions};
+use self::labels::{label_arrows, label_decisions, label_ends};
 use super::axis::AXIS_HEIGHT;
 use super::display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use super::heartbeats::Folds;
@@ -24,8 +24,9 @@ const HEAD_LENGTH: f64 = 7.0;
 const ROUTINE_HEAD_LENGTH: f64 = 5.0;
 /// Half the width of an arrowhead, as a fraction of its length.
 const HEAD_SPREAD: f64 = 0.42;
-/// Half the width of the cross at the end of a lost message, in pixels.
-const CROSS_REACH: f64 = 3.5;
+/// Half the width of the cross at the end of a lost message, and half the height of the bars at the
+/// end of a held one, in pixels.
+const CROSS_REACH: f64 = 4.0;
 /// Radius of the head of a pin, and of the tip of a message in flight, in pixels.
 const DOT_RADIUS: f64 = 3.0;
 /// Radius of the ring around a hovered event, in pixels.
@@ -49,6 +50,30 @@ struct Arrow<'a> {
     sent_in: u64,
     from: Point,
     to: Point,
+    end: End,
+}
+
+/// The fate of a message, which the end of its arrow shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum End {
+    /// It has arrived, or is on its way.
+    Normal,
+    /// The network has lost it, or its receiver was down.
+    Lost,
+    /// An action has dropped it.
+    Dropped,
+    /// An action or a clogged link is holding it.
+    Held,
+}
+
+impl End {
+    fn of(summary: &EventSummary) -> End {
+        match summary.tag {
+            EventTag::Lost if summary.flags.intersects(EventFlags::ACTION) => End::Dropped,
+            EventTag::Lost | EventTag::ReceiverDown => End::Lost,
+            _ => End::Normal,
+        }
+    }
 }
 
 pub(super) fn draw(
@@ -70,9 +95,38 @@ pub(super) fn draw(
         }
     }
 
-    // The most important words get the first choice of room.
+    for (message, from, to) in plot.held_messages() {
+        if let Some(words) = replay.in_flight(message.id) {
+            let arrow = Arrow {
+                words,
+                sent_in: message.sent_in,
+                from,
+                to,
+                end: End::Held,
+            };
+            let is_selected = highlight.selection == Selection::Message(message.id);
+            draw_arrow(list, &arrow, is_selected);
+            if message.sent_in < plot.run.moment() {
+                arrows.push(arrow);
+            }
+        }
+    }
+
+    // The most important things get the first choice of room. A partition loses so many heartbeats
+    // that their crosses would leave none for the decisions.
     let mut placer = LabelPlacer::default();
+    let (minor, major): (Vec<_>, Vec<_>) = arrows
+        .iter()
+        .filter(|arrow| arrow.end != End::Normal)
+        .partition(|arrow| arrow.end == End::Lost && arrow.words.kind.is_routine());
+    for arrow in &major {
+        placer.keep_clear(arrow.to, CROSS_REACH);
+    }
+    label_ends(list, &mut placer, &major);
     label_decisions(list, plot, replay, &mut placer);
+    for arrow in minor {
+        placer.keep_clear(arrow.to, CROSS_REACH);
+    }
     label_arrows(list, plot, &mut placer, &arrows);
     folds.draw(list, plot, &mut placer);
 }
@@ -120,8 +174,9 @@ fn draw_events<'a>(
             sent_in,
             from,
             to,
+            end: End::of(summary),
         };
-        draw_arrow(list, summary, &arrow, is_highlighted);
+        draw_arrow(list, &arrow, is_highlighted);
         if sent_in < plot.run.moment() {
             arrows.push(arrow);
         }
@@ -157,34 +212,33 @@ fn is_selected(plot: &Plot<'_>, summary: &EventSummary, selection: Selection) ->
     }
 }
 
-/// Draws a message arrow. Routine messages are faint; lost ones are dashed and end in a cross.
-fn draw_arrow(
-    list: &mut DisplayList,
-    summary: &EventSummary,
-    arrow: &Arrow<'_>,
-    is_highlighted: bool,
-) {
+/// Draws a message arrow. Routine messages are faint, unless an action has singled them out. Lost
+/// ones are dashed and end in a cross, and held ones in a pause symbol.
+fn draw_arrow(list: &mut DisplayList, arrow: &Arrow<'_>, is_highlighted: bool) {
     let words = arrow.words;
-    let is_lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown);
-    let paint = if is_lost {
-        Paint::Muted
-    } else {
-        paint_of(words.tone, words.term)
+    let paint = match arrow.end {
+        End::Normal | End::Held => paint_of(words.tone, words.term),
+        End::Lost | End::Dropped => Paint::Muted,
     };
     let style = if is_highlighted {
         HIGHLIGHTED_ARROW
-    } else if words.kind.is_routine() {
+    } else if words.kind.is_routine() && matches!(arrow.end, End::Normal | End::Lost) {
         arrow_style(paint).opacity_percent(ROUTINE_OPACITY_PERCENT)
     } else {
         arrow_style(paint)
     };
 
-    if is_lost {
-        list.line(style.dashed(), arrow.from, arrow.to);
-        draw_cross(list, style.layer.max(Layer::Dividers), arrow.to);
-    } else {
+    if arrow.end == End::Normal {
         list.line(style, arrow.from, arrow.to);
-        draw_arrowhead(list, style.filled(), arrow);
+        return draw_arrowhead(list, style.filled(), arrow);
+    }
+
+    list.line(style.dashed(), arrow.from, arrow.to);
+    let layer = style.layer.max(Layer::Dividers);
+    if arrow.end == End::Held {
+        draw_bars(list, layer, arrow.to);
+    } else {
+        draw_cross(list, layer, arrow.to);
     }
 }
 
@@ -192,6 +246,15 @@ fn arrow_style(paint: Paint) -> ShapeStyle {
     ShapeStyle::stroke(Layer::Activity, paint)
         .width_px(1.2)
         .opacity_percent(90)
+}
+
+/// Draws the two bars of a pause symbol.
+fn draw_bars(list: &mut DisplayList, layer: Layer, center: Point) {
+    let style = ShapeStyle::stroke(layer, Paint::Ink).width_px(2.0);
+    for dx in [-CROSS_REACH / 2.0, CROSS_REACH / 2.0] {
+        let top = center.offset(dx, -CROSS_REACH);
+        list.line(style, top, center.offset(dx, CROSS_REACH));
+    }
 }
 
 fn draw_cross(list: &mut DisplayList, layer: Layer, center: Point) {
@@ -243,27 +306,21 @@ fn in_flight_arrow<'a>(
     message: &InFlightMessage,
     now: Time,
 ) -> Option<Arrow<'a>> {
-    if plot.folds_in_flight(message) {
+    if message.held_at.is_some() || plot.folds_in_flight(message) {
         return None;
     }
 
     let words = replay.in_flight(message.id)?;
-    let servers = plot.run.server_lanes();
-    let from_y = plot.y_of(lane_of_address(message.id.from, servers))?;
-    let to_y = plot.y_of(lane_of_address(message.id.to, servers))?;
+    let (from, receiver) = plot.ends_of(message, now)?;
 
     let mut progress = message.progress_permille(now) as f64 / 1000.0;
     if message.outcome != DeliveryOutcome::Arrives {
         progress = progress.min(MAX_LOST_PROGRESS);
     }
 
-    let from = Point {
-        x: plot.x_at(message.sent_at),
-        y: from_y,
-    };
     let to = Point {
-        x: plot.x_at(now),
-        y: from_y + (to_y - from_y) * progress,
+        y: from.y + (receiver.y - from.y) * progress,
+        ..receiver
     };
 
     Some(Arrow {
@@ -271,6 +328,7 @@ fn in_flight_arrow<'a>(
         sent_in: message.sent_in,
         from,
         to,
+        end: End::Normal,
     })
 }
 
