@@ -8,7 +8,7 @@ use crate::t;
 pub fn status(view: &EditorView) -> String {
     let errors = &view.errors;
     if let Some(warning) = view.warnings.first() {
-        return t!("editor-warning", warning);
+        return t!("editor-warning", warning = warning.text);
     }
     match &errors[..] {
         [] if view.has_initial_logs => t!("editor-logs-unchecked").to_owned(),

@@ -7,15 +7,17 @@
 //! - `file`: the name of a saved file.
 //! - `labels`: status messages and help text.
 //! - `version`: whether an edited text is a new version of its run, or another piece of work.
+//! - `take_over`: the warning about steps that will not run.
 
 pub mod draft;
 pub mod file;
 pub mod labels;
+mod take_over;
 pub mod version;
 
 use std::ops::Range;
 
-use raftworks_scenario::{Completion, ParseError, Scenario, Warning, complete, warnings};
+use raftworks_scenario::{Completion, ParseError, Scenario, complete, warnings};
 
 const MAX_COMPLETIONS: usize = 24;
 
@@ -25,11 +27,22 @@ pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
     /// The probable slips in a text that has no errors.
-    pub warnings: Vec<Warning>,
+    pub warnings: Vec<EditorWarning>,
     /// Whether the text is valid and gives initial logs, which the parser checks only in part.
     pub has_initial_logs: bool,
     /// The segments of each line. An error at the end of a line is represented by an extra space.
     pub lines: Vec<Vec<Segment>>,
+}
+
+/// A remark on valid text.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EditorWarning {
+    /// Line number, starting at 1.
+    pub line: u32,
+    /// Column in characters, starting at 1.
+    pub column: u32,
+    /// The message, which begins with the position.
+    pub text: String,
 }
 
 /// A part of a line that is either underlined as a whole or not at all.
@@ -66,15 +79,12 @@ impl Segment {
 /// assert_eq!(view.errors[0].line, 2);
 /// ```
 pub fn editor(text: &str) -> EditorView {
-    let (errors, has_initial_logs) = match Scenario::parse(text) {
-        Ok(scenario) => (Vec::new(), !scenario.cluster.logs.is_empty()),
-        Err(_) => (Scenario::check(text), false),
+    let parsed = Scenario::parse(text);
+    let (errors, warnings) = match &parsed {
+        Ok(scenario) => (Vec::new(), warnings_about(text, scenario)),
+        Err(_) => (Scenario::check(text), Vec::new()),
     };
-    let warnings = if errors.is_empty() {
-        warnings(text)
-    } else {
-        Vec::new()
-    };
+    let has_initial_logs = parsed.is_ok_and(|scenario| !scenario.cluster.logs.is_empty());
 
     let first_column = |line: u32| match errors.iter().find(|error| error.line == line) {
         Some(error) => Some(error.column),
@@ -91,6 +101,15 @@ pub fn editor(text: &str) -> EditorView {
         has_initial_logs,
         lines,
     }
+}
+
+fn warnings_about(text: &str, scenario: &Scenario) -> Vec<EditorWarning> {
+    let slips = warnings(text).into_iter().map(|slip| EditorWarning {
+        line: slip.line,
+        column: slip.column,
+        text: slip.to_string(),
+    });
+    slips.chain(take_over::warning(scenario)).collect()
 }
 
 /// Splits `line` around the token at the 1-based `column`, if there is one to mark.
