@@ -1,11 +1,12 @@
-//! Watches the built-in scenario Random faults at 1×, as the audience of a projector does.
+//! Watches the built-in scenario Random faults, as the audience of a projector does.
 
 use raftworks_scenario::{Run, Scenario, SignificantEvent};
 use raftworks_sim::{Action, Host, Index, Time};
+use raftworks_view::app::share_link::MAX_MOMENT;
 use raftworks_view::explain::journal::lines;
 use raftworks_view::explain::narration::is_narrated;
 use raftworks_view::scenarios::{RANDOM_FAULTS, find};
-use raftworks_view::timeline::{Pacer, Plan, TimelineBuilder};
+use raftworks_view::timeline::{Pacer, Plan, Speed, TimelineBuilder};
 
 use super::film::new_run;
 
@@ -129,8 +130,50 @@ fn each_seed_fails_other_servers() {
     }
 }
 
+#[test]
+fn a_link_into_the_first_seven_minutes_does_not_depend_on_the_length() {
+    let seven_minutes = Time(420_000_000);
+    let text = find(RANDOM_FAULTS).unwrap().text();
+    let short = Scenario::parse(&text.replace("until 60min", "until 7min")).unwrap();
+    assert_eq!(short.until, seven_minutes);
+
+    let [short, long] = [short, Scenario::parse(text).unwrap()].map(|scenario| {
+        let seed = scenario.seed;
+        let mut run = Run::new(scenario.into(), seed);
+        run.seek_time(seven_minutes);
+        (run.moment(), run.world().digest().to_string())
+    });
+    assert_eq!(long, short);
+    assert_eq!(long, (107_116, "e6d98ac77c8d337a".to_owned()));
+}
+
 mod slow {
     use super::*;
+
+    #[test]
+    #[ignore = "plays an hour of screen time at each of the fastest speeds"]
+    fn faults_continue_for_an_hour_at_every_speed() {
+        for speed in [Speed::Quadruple, Speed::REAL_TIME] {
+            let mut run = random_faults(1);
+            let mut pacer = Pacer::at(&run, Time(0));
+            let plan = Plan {
+                speed,
+                ..Plan::default()
+            };
+
+            for minute in 0..60 {
+                let occurrences = run.journal().occurrences();
+                for _ in 0..600 {
+                    let mut frame_ms = FRAME_MS;
+                    while pacer.advance(&mut run, &mut frame_ms, plan).can_continue() {}
+                }
+                let is_lively = run.journal().occurrences() >= occurrences + 15;
+                assert!(is_lively, "{speed:?}, minute {minute}");
+            }
+            assert_eq!(run.world().violations(), [], "{speed:?}");
+            assert!(run.moment() < MAX_MOMENT, "a link must reach the end");
+        }
+    }
 
     #[test]
     #[ignore = "plays three hours of screen time"]
