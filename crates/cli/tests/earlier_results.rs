@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::common::{
     assert_stderr_contains, assert_stdout_contains, file, json, json_lines, raftworks, temp_path,
-    words,
+    unused_path, words,
 };
 
 /// A search, as the arguments before and after those that select its seeds and its result file.
@@ -24,7 +24,7 @@ impl Search<'_> {
 
     /// Returns the path of the results for `seeds`.
     fn results(&self, seeds: &str) -> String {
-        let path = temp_path(&format!("{seeds}.jsonl"));
+        let path = unused_path(&format!("{seeds}.jsonl"));
         self.run(&format!("--seeds {seeds}"), &path);
         path
     }

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::common::{
     assert_stderr_contains, assert_stdout_contains, file, json, json_lines, raftworks, scenario,
-    stderr, stdout, temp_path, words,
+    stderr, stdout, temp_path, unused_path, words,
 };
 
 /// Arguments that let servers vote twice per term, so that some seeds fail.
@@ -92,7 +92,7 @@ fn protection_option_applies_to_generated_scenarios() {
 
 /// Fuzzes `seeds` without the rule of one vote per term, and returns the path of the results.
 fn double_vote_results(seeds: &str, options: &[&str]) -> String {
-    let path = temp_path(&format!("seeds-{seeds}.jsonl"));
+    let path = unused_path(&format!("seeds-{seeds}.jsonl"));
     let arguments = ["--seeds", seeds, "--disable-rule", "one-vote"];
     fuzz(&[&arguments[..], options, &["--json-lines", &path]].concat());
     path
@@ -129,7 +129,7 @@ fn merge_combines_disjoint_ranges() {
     assert_eq!(output.status.code(), Some(2));
     assert_stderr_contains(&output, "seeds 10..20 overlap with 10..13");
 
-    let other = temp_path("other-kind.jsonl");
+    let other = unused_path("other-kind.jsonl");
     fuzz(&["--seeds", "50..52", "--json-lines", &other]);
     let output = raftworks(&["merge", &first, &other]);
     assert_eq!(output.status.code(), Some(2));
@@ -138,7 +138,7 @@ fn merge_combines_disjoint_ranges() {
 
 #[test]
 fn merge_fails_on_missing_seeds_and_invalid_files() {
-    let path = temp_path("some.jsonl");
+    let path = unused_path("some.jsonl");
     fuzz(&["--seeds", "0..10", "--json-lines", &path]);
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
     let exact = raftworks(&["merge", &path, "--seeds", "2..10"]);
@@ -164,7 +164,7 @@ fn merge_fails_on_missing_seeds_and_invalid_files() {
 /// `--resume` completes a file that has missing chunks and a truncated last line.
 #[test]
 fn resume_runs_only_the_missing_seeds() {
-    let path = temp_path("resumed.jsonl");
+    let path = unused_path("resumed.jsonl");
     let mut arguments = words("--seeds 0..30 --chunk 5 --threads 1 --json-lines");
     arguments.push(&path);
     let whole = fuzz(&arguments);

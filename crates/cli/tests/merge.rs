@@ -1,6 +1,8 @@
 //! Tests `raftworks merge` with many failing results.
 
-use crate::common::{assert_stderr_contains, file, json, json_lines, raftworks, temp_path, words};
+use crate::common::{
+    assert_stderr_contains, file, json, json_lines, raftworks, temp_path, unused_path, words,
+};
 
 #[test]
 fn the_order_of_the_lines_does_not_matter() {
@@ -8,7 +10,12 @@ fn the_order_of_the_lines_does_not_matter() {
     let scenario = file("failing.raft", scenario);
     let results = temp_path("results.jsonl");
     let fuzz = |options| {
-        let command = ["fuzz", &scenario, "--json-lines", &results];
+        let command = [
+            "fuzz",
+            &scenario,
+            "--json-lines",
+            &unused_path("results.jsonl"),
+        ];
         raftworks(&[&command[..], &words(options)].concat());
         json_lines(&results)
     };

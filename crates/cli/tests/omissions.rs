@@ -6,7 +6,9 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::common::{assert_stdout_contains, file, json, raftworks, stdout, temp_path, words};
+use crate::common::{
+    assert_stdout_contains, file, json, raftworks, stdout, temp_path, unused_path, words,
+};
 
 /// No leader is ever elected.
 const FIXED_TIMEOUT: &str = "servers 3\nuntil 60s\nlatency 10ms\ndisk 1ms\n\
@@ -43,7 +45,7 @@ impl Servers {
     /// the last line and the JSON on which all of them agree.
     fn search(&self, scenario: &str, seeds: u64, options: &str) -> (String, Value) {
         let path = file("a.raft", scenario.as_bytes());
-        let [first, rest] = ["first.jsonl", "rest.jsonl"].map(temp_path);
+        let [first, rest] = ["first.jsonl", "rest.jsonl"].map(unused_path);
         let fuzz = |more: &str, results: &str| {
             let command = ["fuzz", &path, "--json-lines", results];
             self.command(&[&command[..], &words(options), &words(more)].concat())
@@ -57,7 +59,7 @@ impl Servers {
         let reason = summary["summary"].as_str().unwrap();
         assert_eq!(format!("{verdict}: {reason}"), line);
 
-        fuzz("--seeds 0..1", &first);
+        fuzz("--seeds 0..1", &unused_path("first.jsonl"));
         fuzz(&format!("--seeds 1..{seeds} --chunk 2"), &rest);
         assert_eq!(json(&["merge", &rest, &first, "--json"]), summary);
 
@@ -86,7 +88,7 @@ fn last_line(text: &str) -> &str {
 #[test]
 fn merge_is_inconclusive_if_seeds_are_missing_between_its_parts() {
     let parts = ["0..6", "6..10", "10..11"].map(|seeds| {
-        let path = temp_path(&format!("part-{seeds}.jsonl"));
+        let path = unused_path(&format!("part-{seeds}.jsonl"));
         let search = words("fuzz --disable-rule one-vote --json-lines");
         raftworks(&[&search[..], &[&path, "--seeds", seeds]].concat());
         path
@@ -273,6 +275,7 @@ fn a_comment_between_two_parts_of_a_search_does_not_change_its_verdict() {
 
     let skipping = (0..20).find(|seed| {
         let seeds = format!("--seeds {seed}..{}", seed + 1);
+        let _ = fs::remove_file(&results);
         fuzz(RACING_CRASH, &seeds)["verdict"] == "inconclusive"
     });
     assert!(skipping.is_some());

@@ -1,7 +1,7 @@
 //! Tests that no option is silently ignored, and that negative verdicts and empty experiments exit
 //! with status 1.
 
-use crate::common::{file, json, raftworks, stderr, stdout, temp_path, words};
+use crate::common::{file, json, raftworks, stderr, stdout, unused_path, words};
 
 /// Runs a command, in which `FILE` stands for a file with `scenario`, and checks its exit status
 /// and output. Underscores in an argument stand for spaces.
@@ -128,7 +128,7 @@ fn fuzz_reports_options_that_have_no_effect() {
     }
 
     let unmet = file("unmet.raft", b"servers 3\nuntil 1s\nexpect term 9 by 1s\n");
-    let results = temp_path("results.jsonl");
+    let results = unused_path("results.jsonl");
     let fuzz = ["fuzz", &unmet, "--json-lines", &results];
     raftworks(&[&fuzz[..], &["--seeds=0..2"]].concat());
 

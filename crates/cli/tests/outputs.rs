@@ -126,7 +126,7 @@ fn json_lines_refuses_a_file_without_results() {
 }
 
 #[test]
-fn json_lines_replaces_results_and_an_empty_file() {
+fn json_lines_replaces_the_same_results_and_an_empty_file() {
     let checkout = checkout();
     let path = checkout.path("a.jsonl");
     let fuzz = "raftworks fuzz leader-crash --seeds 0..1 --json-lines a.jsonl";
@@ -134,7 +134,7 @@ fn json_lines_replaces_results_and_an_empty_file() {
     let results = read(&path);
 
     let truncated = &results[..40];
-    for old in ["", &results.repeat(2), truncated, "{ \"fuzz\": 4 }\n"] {
+    for old in ["", &results.repeat(2), truncated] {
         fs::write(&path, old).unwrap();
         checkout.expect(0, fuzz);
         assert_eq!(read(&path), results);
@@ -143,6 +143,54 @@ fn json_lines_replaces_results_and_an_empty_file() {
     fs::write(&path, truncated).unwrap();
     checkout.expect(0, &format!("{fuzz} --resume"));
     assert_eq!(read(&path), results);
+}
+
+#[test]
+fn json_lines_refuses_results_that_the_search_would_not_repeat() {
+    let checkout = checkout();
+    let path = checkout.path("a.jsonl");
+    let fuzz = |search: &str| format!("raftworks fuzz {search} --json-lines a.jsonl");
+    checkout.expect(1, &fuzz("a.raft --seeds 2..6 --chunk 2"));
+    let results = read(&path);
+
+    let assert_refused = |stored: &str, search: &str, reason: &str| {
+        fs::write(&path, stored).unwrap();
+        let refused = checkout.expect(2, &fuzz(search));
+        assert_stderr_contains(&refused, "refusing to overwrite a.jsonl, which holds ");
+        assert_stderr_contains(&refused, reason);
+        assert_stderr_contains(&refused, "or delete this one first");
+        assert_eq!(read(&path), stored);
+    };
+
+    for (search, reason) in [
+        ("--seeds 2..6", "another search"),
+        ("leader-crash --seeds 2..6", "another search"),
+        ("a.raft --seeds 2..6 --protection mac", "another search"),
+        ("a.raft --seeds 6..9", "2..6, but this search covers 6..9"),
+        ("a.raft --seeds 3..6", "2..6, but this search covers 3..6"),
+        ("a.raft --seeds 2..5", "2..6, but this search covers 2..5"),
+    ] {
+        assert_refused(&results, search, reason);
+    }
+
+    let released = include_str!("../../../fixtures/0.1.0/failed.jsonl");
+    let other_engine = results.replace("\"engine\":\"", "\"engine\":\"0");
+    for (stored, reason) in [
+        (released, "another search: \"swarm without one-vote\""),
+        (&format!("{results}{released}"), "another search"),
+        (&other_engine, "another version of Raftworks"),
+        (&format!("{results}My notes\n"), "cannot read"),
+        ("{ \"fuzz\": 4 }\n", "cannot read"),
+    ] {
+        assert_refused(stored, "a.raft --seeds 2..6", reason);
+    }
+
+    // Another split of more seeds, and the same search as an earlier version's, lose nothing.
+    fs::write(&path, &results).unwrap();
+    checkout.expect(1, &fuzz("a.raft --seeds 0..7 --threads 1"));
+    assert_eq!(read(&path).lines().count(), 1);
+    fs::write(&path, released).unwrap();
+    checkout.expect(1, &fuzz("--seeds 4..7 --disable-rule one-vote"));
 }
 
 #[test]

@@ -3,7 +3,9 @@
 
 use serde_json::Value;
 
-use crate::common::{file, json, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
+use crate::common::{
+    file, json, raftworks, raftworks_with_stdin, stderr, stdout, temp_path, unused_path,
+};
 
 const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
 const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
@@ -89,7 +91,7 @@ fn run_is_inconclusive_if_it_ends_before_a_check_does() {
 #[test]
 fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
     let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 999ms settle\n");
-    let results = temp_path("results.jsonl");
+    let results = unused_path("results.jsonl");
     let fuzz = ["fuzz", &scenario, "--chunk=2", "--json-lines", &results];
     let all = |count| format!("INCONCLUSIVE: {count} seeds, no failures; {count} inconclusive");
 
@@ -113,7 +115,7 @@ fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
 #[test]
 fn the_first_inconclusive_seed_gets_a_command_that_repeats_only_it() {
     let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 999ms settle\n");
-    let results = temp_path("results.jsonl");
+    let results = unused_path("results.jsonl");
     let inline = format!("--json-lines={results}");
 
     for options in [
@@ -138,8 +140,7 @@ fn the_first_inconclusive_seed_gets_a_command_that_repeats_only_it() {
 #[test]
 fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked() {
     let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 2s settle\n");
-    let results = temp_path("results.jsonl");
-    let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
+    let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines"];
 
     for (property, code, verdict) in [
         ("election-safety", 0, "PASSED: 2 seeds, no failures"),
@@ -154,8 +155,9 @@ fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked(
             "INCONCLUSIVE: nothing in these runs exercised Linearizability",
         ),
     ] {
+        let results = unused_path("results.jsonl");
         assert_verdict(
-            &[&fuzz[..], &["--property", property]].concat(),
+            &[&fuzz[..], &[&results, "--property", property]].concat(),
             code,
             verdict,
         );
@@ -201,7 +203,13 @@ fn fuzz_and_merge_count_seeds() {
     ] {
         let scenario = file("a.raft", text);
         assert_verdict(
-            &["fuzz", &scenario, "--seeds=0..3", "--json-lines", &results],
+            &[
+                "fuzz",
+                &scenario,
+                "--seeds=0..3",
+                "--json-lines",
+                &unused_path("results.jsonl"),
+            ],
             code,
             verdict,
         );
@@ -218,7 +226,7 @@ fn fuzz_and_merge_count_seeds() {
 #[test]
 fn coverage_is_printed_only_on_request() {
     let scenario = file("a.raft", PASSING);
-    let results = temp_path("results.jsonl");
+    let results = unused_path("results.jsonl");
     let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
 
     for command in [&fuzz[..], &["merge", &results]] {
@@ -348,7 +356,7 @@ fn fuzz_and_merge_count_the_runs_that_need_not_recover() {
         "minority.raft",
         b"servers 3\nuntil 2s\nat 1s settle all\nat 1s crash 1 2\n",
     );
-    let results = temp_path("minority.jsonl");
+    let results = unused_path("minority.jsonl");
 
     let fuzz = raftworks(&[
         "fuzz",

@@ -34,6 +34,7 @@ use raftworks_fuzz::Verdict;
 use raftworks_harness::{Harness, Pool, Report, SeedQuota};
 use run_seed::FuzzSource;
 use seeds::{SeedRange, parse_seeds};
+use setup::FuzzSetup;
 use shrink_all::shrink_and_save;
 use totals::FuzzTotals;
 
@@ -122,6 +123,13 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }
 
+    if let Some(path) = &arguments.json_lines
+        && !arguments.resume
+    {
+        let seeds = required_seeds(arguments, &source);
+        result_file::refuse_other_search(path, &FuzzSetup::of(&source), seeds)?;
+    }
+
     let totals = resume(arguments, &source)?;
     let mut fuzzer = Fuzzer {
         arguments,
@@ -133,6 +141,14 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     };
     let throughput = fuzzer.search()?;
     fuzzer.report(&throughput)
+}
+
+/// Returns the seeds to run, or `None` if the search of a program decides when to stop.
+fn required_seeds(arguments: &FuzzArguments, source: &FuzzSource) -> Option<SeedRange> {
+    if source.has_program() {
+        return arguments.seeds;
+    }
+    Some(arguments.seeds.unwrap_or(DEFAULT_SEEDS))
 }
 
 /// Returns the results that `--resume` starts from.
@@ -162,12 +178,8 @@ struct Fuzzer<'a> {
 }
 
 impl Fuzzer<'_> {
-    /// Returns the seeds to run, or `None` if the search of a program decides when to stop.
     fn required_seeds(&self) -> Option<SeedRange> {
-        if self.program.is_some() {
-            return self.arguments.seeds;
-        }
-        Some(self.arguments.seeds.unwrap_or(DEFAULT_SEEDS))
+        required_seeds(self.arguments, &self.source)
     }
 
     /// Runs the seeds that have no results yet.

@@ -2,7 +2,7 @@
 //! seeds.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use raftworks_harness::Tally;
 use serde::{Deserialize, Serialize};
@@ -148,11 +148,7 @@ pub(super) fn read(
 /// Fails if writing results to `path` would destroy something else. `--json` takes no value, so
 /// `--json-lines` is easily put in front of the scenario.
 pub(super) fn refuse_other_file(path: &Path) -> Result<(), String> {
-    let has_contents = path
-        .metadata()
-        .is_ok_and(|file| file.is_file() && file.len() > 0);
-    // As an output, `-` is a file and not standard input.
-    if !has_contents || holds_results(&Path::new(".").join(path))? {
+    if !has_contents(path) || holds_results(&as_input(path))? {
         return Ok(());
     }
     Err(with_help(
@@ -162,6 +158,67 @@ pub(super) fn refuse_other_file(path: &Path) -> Result<(), String> {
         ),
         "--json-lines takes the name of the file to write, as in --json-lines results.jsonl",
     ))
+}
+
+/// Fails if `path` holds a result that the search of `seeds` with `setup` would not write again.
+/// Without `seeds`, the search may stop before any of them.
+pub(super) fn refuse_other_search(
+    path: &Path,
+    setup: &FuzzSetup,
+    seeds: Option<SeedRange>,
+) -> Result<(), String> {
+    const START_OVER: &str = "name a new file after --json-lines, or delete this one first";
+    if !has_contents(path) {
+        return Ok(());
+    }
+    let refuse = |contents: &str, help: &str| {
+        let problem = format!(
+            "refusing to overwrite {}, which holds {contents}",
+            path.display()
+        );
+        Err(with_help(&problem, help))
+    };
+
+    let mut other_setup = None;
+    let mut span: Option<SeedRange> = None;
+    let reading = read(&as_input(path), |record| {
+        if record.setup != *setup {
+            other_setup.get_or_insert_with(|| record.setup.clone());
+        }
+        let span = span.get_or_insert(record.seeds);
+        span.from = span.from.min(record.seeds.from);
+        span.to = span.to.max(record.seeds.to);
+        Ok(())
+    });
+
+    if reading.is_err() {
+        return refuse("lines that this version cannot read", START_OVER);
+    }
+    if let Some(other) = other_setup {
+        let help = format!("{}; {START_OVER}", setup.difference(&other));
+        return refuse(&format!("the results of another search: {other}"), &help);
+    }
+    let Some(span) = span else {
+        return Ok(());
+    };
+
+    let contents = match seeds {
+        Some(seeds) if seeds.from <= span.from && span.to <= seeds.to => return Ok(()),
+        Some(seeds) => format!("results for seeds {span}, but this search covers {seeds}"),
+        None => format!("results for seeds {span}, but a search without --seeds can stop sooner"),
+    };
+    let help = format!("to add to them, use --resume with --seeds; to start over, {START_OVER}");
+    refuse(&contents, &help)
+}
+
+fn has_contents(path: &Path) -> bool {
+    path.metadata()
+        .is_ok_and(|file| file.is_file() && file.len() > 0)
+}
+
+/// Returns the path that reads an output. As an output, `-` is a file and not standard input.
+fn as_input(path: &Path) -> PathBuf {
+    Path::new(".").join(path)
 }
 
 /// Returns whether a file starts with a record of any version, or with a truncated one. A byte

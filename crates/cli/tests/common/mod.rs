@@ -52,6 +52,13 @@ pub(crate) fn temp_path(name: &str) -> String {
     folder.join(name).to_string_lossy().into_owned()
 }
 
+/// Returns a [`temp_path`] at which there is no file, not even from an earlier run of the test.
+pub(crate) fn unused_path(name: &str) -> String {
+    let path = temp_path(name);
+    let _ = std::fs::remove_file(&path);
+    path
+}
+
 /// Writes a temporary file for the current test and returns its path.
 pub(crate) fn file(name: &str, text: &[u8]) -> String {
     let path = temp_path(name);

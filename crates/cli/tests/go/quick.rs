@@ -56,7 +56,7 @@ fn go_fuzz_json_resume_and_merge_end_with_the_same_line() {
         assert_says(line, &[phrase]);
         assert!(!report.contains("[raftworks:"), "{report}");
 
-        lab.shell(&format!("{fuzz} --seeds 1..2"));
+        lab.shell(&format!("rm a.jsonl; {fuzz} --seeds 1..2"));
         for command in [
             &format!("{fuzz} --seeds 0..2 --resume"),
             "raftworks merge a.jsonl",

@@ -9,7 +9,7 @@ use raftworks_harness::{Harness, ProgramCommand};
 
 use crate::common::layout::failure_lines;
 use crate::common::python::{assert_contains, command, example, exits_with, install, with_python};
-use crate::common::{file, raftworks, stdout, temp_path};
+use crate::common::{file, raftworks, stdout, temp_path, unused_path};
 
 const STOPS_SERVING: &str = "
     def on_propose(self, command):
@@ -130,13 +130,14 @@ fn agreed_last_line(seeds: u64, known: &str) -> String {
         ))
     };
 
+    unused_path("a.jsonl");
     assert_text(fuzz(format!("--seeds 0..{seeds}")));
 
+    let results = unused_path("a.jsonl");
     fuzz(format!("--seeds 1..{seeds}"));
     assert_text(fuzz(format!("--seeds 0..{seeds} --resume")));
     assert_json(fuzz(format!("--seeds 0..{seeds} --resume --json")));
 
-    let results = temp_path("a.jsonl");
     assert_text(raftworks(&["merge", &results]));
     assert_json(raftworks(&["merge", &results, "--json"]));
     line.to_owned()

@@ -343,15 +343,36 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
     ]);
     assert_apart();
 
+    fs::remove_file(&foreign).unwrap();
     fuzz(0, "--seeds 5..9 --json-lines c.jsonl --ignore liveness");
     assert_apart();
 
     file("raft.py", example(&[DOUBLE_VOTE]).as_bytes());
+    fs::remove_file(&foreign).unwrap();
     fuzz(0, "--seeds 5..9 --json-lines c.jsonl");
     assert_apart();
 
     let resumed = with_python("fuzz short.raft --seeds 0..9 --json-lines a.jsonl --resume");
     assert_contains(&exits_with(2, &resumed), &["cannot resume"]);
+}
+
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn results_are_not_replaced_by_a_search_that_can_stop_sooner_or_has_other_code() {
+    install(&example(&[]));
+    file("short.raft", SNAPSHOT);
+    let search = "fuzz short.raft --json-lines a.jsonl";
+    let with_seeds = format!("{search} --seeds 0..2");
+    exits_with(0, &with_python(&with_seeds));
+    let results = json_lines(&temp_path("a.jsonl"));
+
+    assert_contains(&exits_with(2, &with_python(search)), &["can stop sooner"]);
+    file("raft.py", example(&[DOUBLE_VOTE]).as_bytes());
+    assert_contains(
+        &exits_with(2, &with_python(&with_seeds)),
+        &["another search"],
+    );
+    assert_eq!(json_lines(&temp_path("a.jsonl")), results);
 }
 
 #[test]

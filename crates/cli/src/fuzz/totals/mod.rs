@@ -91,7 +91,7 @@ impl FuzzTotals {
             Some(saved) if *saved != current => {
                 let problem = format!("cannot resume {current} from results of {saved}");
                 let help = format!(
-                    "{}; to start over, name a new file after --json-lines, or omit --resume",
+                    "{}; to start over, name a new file after --json-lines, or delete this one first",
                     current.difference(saved)
                 );
                 Err(with_help(&problem, &help))
