@@ -41,6 +41,9 @@ quorum-critical-site = { $tolerance } Losing site { $letter } stops it.
 quorum-critical-sites = { $tolerance } Losing site { $others } or { $last } stops it.
 quorum-no-critical-site = { $tolerance } Losing any one site leaves a quorum.
 quorum-lost = With { $servers } down, the cluster has no quorum.
+quorum-site-sizes = The numbers are server IDs, not counts: for sites of those sizes, write { $example }
+quorum-invalid-sites = { $problem }. { $advice }
+quorum-sites-omit = No site has { $servers }. { $advice }.
 quorum-two-sites = With two sites, one always has at least half of the voters, and the other cannot continue without it. To survive the loss of any site, use three that each have fewer than half of the voters, such as 2, 2 and 1.
 quorum-availability =
     { $down ->

@@ -6,6 +6,7 @@ pub mod labels;
 pub mod membership_plan;
 pub mod overlap;
 mod page;
+mod site_sizes;
 pub mod tolerance;
 
 pub use page::{TAB, form};

@@ -8,6 +8,7 @@ use raftworks_view::i18n::join;
 
 use super::labels::{format_availability, format_downtime};
 use super::membership_plan::{ChangeStrategy, MembershipStep, PlanError, plan};
+use super::site_sizes;
 use super::tolerance::{Failures, QuorumSystem};
 use crate::experiment::{Series, Trial};
 use crate::form::picture::{DOWN, ServerState, Site, SitePicture};
@@ -34,6 +35,8 @@ struct ToleranceQuestion {
     picture: SitePicture,
     /// The voters after the membership change. Without a change, they are the current ones.
     target: Vec<ServerId>,
+    /// A warning that the sites are valid, but look like sizes.
+    sites_advice: Option<String>,
 }
 
 /// Describes the lab's page.
@@ -124,7 +127,13 @@ fn ask(inputs: &Inputs) -> Asked {
     })?;
 
     let down = failed_voters(inputs, members.voters())?;
-    let sites = inputs.parse("sites", parse_sites)?;
+    let sites_advice = site_sizes::advice(inputs.get("sites"), members.voters(), MAX_ID);
+    let sites = inputs.parse("sites", |text| {
+        parse_sites(text).map_err(|problem| match &sites_advice {
+            Some(advice) => t!("quorum-invalid-sites", problem, advice),
+            None => problem,
+        })
+    })?;
     let site_downtime = inputs.parse("site-downtime", parse::percentage)?;
     let failures = Failures {
         down,
@@ -135,8 +144,11 @@ fn ask(inputs: &Inputs) -> Asked {
             .collect(),
     };
 
+    let picture = site_picture(&members, &failures);
     Ok(Box::new(ToleranceQuestion {
-        picture: site_picture(&members, &failures),
+        // Numbers that name every voter, as `1|2|3` can, are surely IDs.
+        sites_advice: sites_advice.filter(|_| !picture.without_site.is_empty()),
+        picture,
         members,
         quorums,
         failures,
@@ -201,6 +213,10 @@ impl Question for ToleranceQuestion {
 
     fn answer(&self, _: &[Vec<Trial>]) -> Answer {
         let mut details = Vec::new();
+        if let Some(advice) = &self.sites_advice {
+            let servers = describe::servers(&self.picture.without_site);
+            details.push(t!("quorum-sites-omit", servers, advice));
+        }
         if self.has_exactly_two_sites() {
             details.push(t!("quorum-two-sites").to_owned());
         }

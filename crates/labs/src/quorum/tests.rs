@@ -196,3 +196,50 @@ fn the_advice_about_two_sites_holds_for_every_layout() {
         }
     }
 }
+
+#[test]
+fn sizes_in_place_of_sites_get_the_text_that_was_meant() {
+    for (voters, sites, meant) in [
+        ("1,2,3,4,5", "3|2", "1,2,3 | 4,5"),
+        ("1,2,3,4,5", "3,2", "1,2,3 | 4,5"),
+        ("1,2,3,4,5", "5", "1,2,3,4,5"),
+        ("1,2,3,4,5", "2,2,1", "1,2 | 3,4 | 5"),
+        ("1,2,3,4,5", "2+2+1", "1,2 | 3,4 | 5"),
+        ("1,2,3,4,5", "2+|+2+|+1", "1,2 | 3,4 | 5"),
+        ("1,2,3,4,5", "3|3", "1,2,3 | 4,5,6"),
+        ("2,4,6", "1|1|1", "2 | 4 | 6"),
+    ] {
+        let query = format!("voters={voters}&sites={sites}");
+        let message = match form().question(&query) {
+            Ok(question) => question.answer(&[]).details.remove(0),
+            Err(error) => error.message + ".",
+        };
+        let advice = format!("server IDs, not counts: for sites of those sizes, write {meant}.");
+        assert!(message.ends_with(&advice), "{query}: {message}");
+
+        let corrected = form().answer(&format!("voters={voters}&sites={meant}"));
+        assert!(
+            !corrected.details.concat().contains("not counts"),
+            "{meant}"
+        );
+    }
+}
+
+#[test]
+fn sites_that_are_valid_as_server_ids_keep_their_answer() {
+    let answer = form().answer("sites=3|2");
+    assert_eq!(answer.picture, form().answer("sites=S3|S2").picture);
+    assert!(answer.details[0].starts_with("No site has S1, S4 and S5. "));
+
+    for query in [
+        "voters=1,2,3&sites=1|2|3",
+        "sites=S3|S2",
+        "sites=1,2|3",
+        "sites=1,2",
+        "sites=|",
+        "sites=",
+    ] {
+        let details = form().answer(query).details.concat();
+        assert!(!details.contains("not counts"), "{query}: {details}");
+    }
+}
