@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use raftworks_view::app::lab_edit::LabEdit;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
@@ -44,6 +45,15 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// Returns the UI change that sets these parameters.
     fn into_change(self) -> UiChange {
         UiChange::SetLabState(self.into_state())
+    }
+
+    /// Returns the UI change that applies `edit` to the parameters as they are by then.
+    fn edit(edit: impl Fn(&mut Self) + 'static) -> UiChange {
+        UiChange::EditLab(LabEdit::new(move |app| {
+            let mut parameters = Self::of(app);
+            edit(&mut parameters);
+            parameters.into_state()
+        }))
     }
 }
 

@@ -72,34 +72,44 @@ fn CrdtLab(ui: &UiContext) -> Html {
 }
 
 fn inputs(ui: &UiContext, current: CrdtParameters) -> Html {
-    let apps = APPS.map(|app| {
-        let label = app_texts(app).name.to_owned();
-        (label, CrdtParameters { app, ..current })
-    });
-    let sides =
-        CrdtParameters::SIDES.map(|sides| (sides.to_owned(), CrdtParameters { sides, ..current }));
-
-    let lengths = CrdtParameters::PARTITIONS_MS.map(|partition_ms| {
-        let parameters = CrdtParameters {
-            partition_ms,
-            ..current
-        };
-        (t!("crdt-seconds", count = partition_ms / 1_000), parameters)
-    });
-    let latencies = CrdtParameters::LATENCIES_MS.map(|latency_ms| {
-        let parameters = CrdtParameters {
-            latency_ms,
-            ..current
-        };
-        (i18n::duration(latency_ms * 1_000), parameters)
-    });
+    let apps = menu(
+        ui,
+        "application",
+        t!("crdt-application"),
+        |parameters: &mut CrdtParameters| &mut parameters.app,
+        APPS.map(|app| (app_texts(app).name.to_owned(), app)).into(),
+    );
+    let latencies = menu(
+        ui,
+        "latency-ms",
+        t!("crdt-latency"),
+        |parameters: &mut CrdtParameters| &mut parameters.latency_ms,
+        CrdtParameters::LATENCIES_MS
+            .map(|ms| (i18n::duration(ms * 1_000), ms))
+            .into(),
+    );
+    let sides = menu(
+        ui,
+        "sides",
+        t!("crdt-sides"),
+        |parameters: &mut CrdtParameters| &mut parameters.sides,
+        CrdtParameters::SIDES
+            .map(|sides| (sides.to_owned(), sides))
+            .into(),
+    );
+    let lengths = menu(
+        ui,
+        "partition-ms",
+        t!("crdt-duration"),
+        |parameters: &mut CrdtParameters| &mut parameters.partition_ms,
+        CrdtParameters::PARTITIONS_MS
+            .map(|ms| (t!("crdt-seconds", count = ms / 1_000), ms))
+            .into(),
+    );
 
     html! {
         <>
-            { menu(ui, "application", t!("crdt-application"), apps.into()) }
-            { menu(ui, "latency-ms", t!("crdt-latency"), latencies.into()) }
-            { menu(ui, "sides", t!("crdt-sides"), sides.into()) }
-            { menu(ui, "partition-ms", t!("crdt-duration"), lengths.into()) }
+            { apps }{ latencies }{ sides }{ lengths }
             <p class="lab-note">{ app_texts(current.app).workload }</p>
         </>
     }

@@ -53,14 +53,40 @@ impl Playhead {
             is_playing: false,
         }
     }
+}
 
-    /// Returns the next frame of a run that ends at `until`.
-    fn next(self, until: Time) -> Playhead {
-        let now = self.now.after_us(u64::from(FRAME_MS) * 1_000).min(until);
-        Playhead {
-            now,
-            is_playing: now < until,
-        }
+/// A change of the [`Playhead`]. It applies to the latest one, so that a frame cannot undo a press.
+#[derive(Clone, Copy)]
+enum Move {
+    /// Shows the next frame, unless the run is paused.
+    Frame { until: Time },
+    /// Pauses or plays. At the end, starts over.
+    Toggle { until: Time },
+    /// Pauses at a time.
+    Seek(Time),
+}
+
+impl Reducible for Playhead {
+    type Action = Move;
+
+    fn reduce(self: Rc<Self>, action: Move) -> Rc<Self> {
+        let Playhead { now, is_playing } = *self;
+        Rc::new(match action {
+            Move::Frame { .. } if !is_playing => return self,
+            Move::Frame { until } => {
+                let now = now.after_us(u64::from(FRAME_MS) * 1_000).min(until);
+                Playhead {
+                    now,
+                    is_playing: now < until,
+                }
+            }
+            Move::Toggle { until } if now >= until => Playhead::START,
+            Move::Toggle { .. } => Playhead {
+                now,
+                is_playing: !is_playing,
+            },
+            Move::Seek(time) => Playhead::paused(time),
+        })
     }
 }
 
@@ -69,7 +95,7 @@ impl Playhead {
 pub(super) fn CrdtPlayer(props: &CrdtPlayerProps) -> Html {
     let comparison = &props.comparison;
     let until = comparison.until;
-    let playhead = use_state_eq(|| {
+    let playhead = use_reducer_eq(|| {
         if prefers_reduced_motion() {
             Playhead::paused(time_of_difference(comparison).unwrap_or(until))
         } else {
@@ -81,11 +107,11 @@ pub(super) fn CrdtPlayer(props: &CrdtPlayerProps) -> Html {
     let lower_half = use_node_ref();
     let is_in_view = use_is_in_view(&lower_half);
 
-    let setter = playhead.setter();
+    let dispatcher = playhead.dispatcher();
     use_effect_with((*playhead, is_in_view), move |&(current, is_in_view)| {
         let next_frame = TaskTimer::default();
         if current.is_playing && is_in_view {
-            next_frame.schedule(FRAME_MS, move || setter.set(current.next(until)));
+            next_frame.schedule(FRAME_MS, move || dispatcher.dispatch(Move::Frame { until }));
         }
         move || next_frame.cancel()
     });
@@ -144,26 +170,17 @@ fn use_is_in_view(node: &NodeRef) -> bool {
     *is_in_view
 }
 
-fn play_button(playhead: &UseStateHandle<Playhead>, until: Time) -> Html {
-    let Playhead { now, is_playing } = **playhead;
-    let toggled = Playhead {
-        now,
-        is_playing: !is_playing,
-    };
-    let (label, glyph, pressed) = if is_playing {
-        (raftworks_view::t!("player-pause"), Icon::Pause, toggled)
-    } else if now < until {
-        (raftworks_view::t!("player-play"), Icon::Play, toggled)
+fn play_button(playhead: &UseReducerHandle<Playhead>, until: Time) -> Html {
+    let (label, glyph) = if playhead.is_playing {
+        (raftworks_view::t!("player-pause"), Icon::Pause)
+    } else if playhead.now < until {
+        (raftworks_view::t!("player-play"), Icon::Play)
     } else {
-        (
-            raftworks_view::t!("player-replay"),
-            Icon::Replay,
-            Playhead::START,
-        )
+        (raftworks_view::t!("player-replay"), Icon::Replay)
     };
 
-    let setter = playhead.setter();
-    let onclick = Callback::from(move |_: MouseEvent| setter.set(pressed));
+    let dispatcher = playhead.dispatcher();
+    let onclick = move |_: MouseEvent| dispatcher.dispatch(Move::Toggle { until });
     html! {
         <button type="button" data-command="play-comparison" data-keeps-focus="" {onclick}>
             { icon(glyph) }<span class="hidden">{ label }</span>
@@ -172,12 +189,12 @@ fn play_button(playhead: &UseStateHandle<Playhead>, until: Time) -> Html {
 }
 
 /// Renders the slider, whose value is in percent of the run. Moving it pauses the run.
-fn slider(playhead: &UseStateHandle<Playhead>, until: Time) -> Html {
-    let setter = playhead.setter();
+fn slider(playhead: &UseReducerHandle<Playhead>, until: Time) -> Html {
+    let dispatcher = playhead.dispatcher();
     let oninput = Callback::from(move |event: InputEvent| {
         let slider: HtmlInputElement = event.target_unchecked_into();
         let percent: u64 = slider.value().parse().unwrap_or_default();
-        setter.set(Playhead::paused(Time(until.0 * percent / 100)));
+        dispatcher.dispatch(Move::Seek(Time(until.0 * percent / 100)));
     });
 
     html! {

@@ -1,27 +1,22 @@
 //! Renders a lab that consists of a [`Form`] and its answer: fault tolerance, failover or
 //! performance.
 
-use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use raftworks_labs::export::LabChart;
-use raftworks_labs::form::{Answer, Field, Form, InputError, Inputs, MAX_INPUT_CHARS};
+use raftworks_labs::form::picture::toggle;
+use raftworks_labs::form::{Answer, Field, Form, InputError, Inputs};
 use raftworks_view::app::commands::UiCommand;
-use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
+use web_sys::Element;
 use yew::prelude::*;
 
-use super::page::{LabPage, explore_button, library_note, table};
+use super::control::{Control, ERROR_ID};
+use super::page::{ExploreButton, LabPage, library_note, table};
 use super::save_buttons::SaveButtons;
 use super::site_picture;
 use super::trial_scheduler::{Status, use_answer};
 use crate::components::caption::{prose, with_identifiers};
 use crate::components::{UiContext, text_button, use_size};
-use crate::platform::TaskTimer;
-
-/// The ID of the message about an invalid input.
-const ERROR_ID: &str = "lab-error";
-/// The pause in typing after which the answer follows a text box.
-const TYPING_PAUSE_MS: u32 = 500;
 
 /// Renders the lab.
 pub(super) fn render(ui: &UiContext, form: Form) -> Html {
@@ -54,7 +49,8 @@ fn FormLab(props: &FormLabProps) -> Html {
     let error = (*asked).as_ref().err();
     let fields = form.fields.iter().filter(|field| field.is_shown(&inputs));
     let presets = form.presets.iter().map(|preset| {
-        let change = inputs.with(preset.values).into_change(form);
+        let values = preset.values;
+        let change = Inputs::edit(form, move |inputs| inputs.with(values));
         text_button("button", "preset", preset.label, ui.change_on_click(change))
     });
     let controls = html! {
@@ -74,7 +70,9 @@ fn FormLab(props: &FormLabProps) -> Html {
     }
     let picture = last_picture.borrow().as_ref().map(|picture| {
         site_picture::render(picture, error.is_some(), &|servers| {
-            ui.change_on_click(picture.toggle(&inputs, servers).into_change(form))
+            let mut voters = servers.to_vec();
+            voters.retain(|id| picture.voters.contains(id));
+            ui.change_on_click(Inputs::edit(form, move |inputs| toggle(inputs, &voters)))
         })
     });
 
@@ -83,7 +81,7 @@ fn FormLab(props: &FormLabProps) -> Html {
             ui={ui.clone()}
             question={form.title}
             inputs={controls}
-            action={explore_button(ui, (*scenario).clone())}
+            action={html! { <ExploreButton ui={ui.clone()} scenario={(*scenario).clone()} /> }}
             book_page={form.book_page}
         >
             // The picture comes first, so that a longer headline cannot move it from under the pointer.
@@ -117,24 +115,17 @@ fn control(
         .map(|&(value, label)| (value.into(), label.into()))
         .collect();
     let on_change = {
-        let run = props.ui.run.clone();
         let form = Rc::clone(&props.form);
-        let inputs = inputs.clone();
-        Callback::from(move |text: String| {
-            let change = inputs.with(&[(key, &text)]).into_change(&form);
-            run.emit(UiCommand::Ui(change));
+        props.ui.run.reform(move |text: String| {
+            let edit = move |inputs: &Inputs| inputs.with(&[(key, &text)]);
+            UiCommand::Ui(Inputs::edit(&form, edit))
         })
     };
 
-    let on_pause = {
+    let can_apply_early = {
         let form = Rc::clone(&props.form);
         let inputs = inputs.clone();
-        let on_change = on_change.clone();
-        Callback::from(move |text: String| {
-            if inputs.with(&[(key, &text)]).can_apply_early(&form) {
-                on_change.emit(text);
-            }
-        })
+        Callback::from(move |text: String| inputs.with(&[(key, &text)]).can_apply_early(&form))
     };
 
     html! {
@@ -146,103 +137,9 @@ fn control(
                 {choices}
                 is_invalid={error.is_some_and(|error| error.key == key)}
                 {on_change}
-                {on_pause}
+                can_apply_early={Some(can_apply_early)}
             />
         </label>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-pub(super) struct ControlProps {
-    pub(super) name: &'static str,
-    pub(super) value: String,
-    /// The value and the label of each choice of a menu. A text box has none.
-    pub(super) choices: Vec<(AttrValue, AttrValue)>,
-    pub(super) is_invalid: bool,
-    pub(super) on_change: Callback<String>,
-    /// Called with the text of a text box when the user pauses in typing.
-    #[prop_or_default]
-    pub(super) on_pause: Callback<String>,
-}
-
-/// A text box, or a menu if there are choices.
-#[component]
-pub(super) fn Control(props: &ControlProps) -> Html {
-    // The value is set only when it changes. Yew would set a `value` attribute on every render, so
-    // each update of the progress would erase what the user is typing.
-    let node = use_node_ref();
-    let typing = use_memo((), |()| Typing::default());
-    typing.on_pause.replace(props.on_pause.clone());
-    use_effect_with((node.clone(), props.value.clone()), {
-        let typing = Rc::clone(&typing);
-        move |(node, value)| {
-            // The user may have typed on since this value was reported.
-            let is_echo = typing.reported.take().as_ref() == Some(value);
-            if !is_echo && let Some(element) = node.get() {
-                typing.timer.cancel();
-                let _ = js_sys::Reflect::set(&element, &"value".into(), &value.into());
-            }
-        }
-    });
-
-    if !props.choices.is_empty() {
-        let onchange = props
-            .on_change
-            .reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
-        let options = props.choices.iter().map(
-            |(value, label)| html! { <option value={value.clone()}>{ label.clone() }</option> },
-        );
-        return html! { <select ref={node} name={props.name} {onchange}>{ for options }</select> };
-    }
-
-    let onchange = props.on_change.reform({
-        let typing = Rc::clone(&typing);
-        move |event: Event| {
-            typing.timer.cancel();
-            event.target_unchecked_into::<HtmlInputElement>().value()
-        }
-    });
-    let oninput = move |event: InputEvent| {
-        typing.report_after_pause(event.target_unchecked_into::<HtmlInputElement>().value());
-    };
-    html! {
-        <input
-            ref={node}
-            type="text"
-            name={props.name}
-            maxlength={MAX_INPUT_CHARS.to_string()}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck="false"
-            aria-invalid={props.is_invalid.to_string()}
-            aria-describedby={props.is_invalid.then_some(ERROR_ID)}
-            {onchange}
-            {oninput}
-        />
-    }
-}
-
-/// The state of a text box between two key presses.
-#[derive(Default)]
-struct Typing {
-    timer: TaskTimer,
-    /// The callback of the latest rendering, which knows the current values of the other fields.
-    on_pause: RefCell<Callback<String>>,
-    /// The text that was last passed to it.
-    reported: Cell<Option<String>>,
-}
-
-impl Typing {
-    fn report_after_pause(self: &Rc<Self>, text: String) {
-        let typing = Rc::downgrade(self);
-        self.timer.cancel();
-        self.timer.schedule(TYPING_PAUSE_MS, move || {
-            if let Some(typing) = typing.upgrade() {
-                typing.reported.set(Some(text.clone()));
-                let on_pause = typing.on_pause.borrow().clone();
-                on_pause.emit(text);
-            }
-        });
     }
 }
 

@@ -4,20 +4,21 @@ use raftworks_labs::LabParameters;
 use raftworks_view::app::commands::UiCommand;
 use yew::prelude::*;
 
-use super::form::Control;
+use super::control::Control;
 use crate::components::UiContext;
 
-/// Renders a menu. Each item has a label, and the parameters that choosing it leads to. A label is
-/// also the value of its `<option>`, so the labels must differ.
-pub(super) fn menu<P: LabParameters>(
+/// Renders a menu for the parameter that `parameter` selects. Each item has a label and a value. A
+/// label is also the value of its `<option>`, so the labels must differ.
+pub(super) fn menu<P: LabParameters, T: Copy + PartialEq + 'static>(
     ui: &UiContext,
     name: &'static str,
     label: &'static str,
-    items: Vec<(String, P)>,
+    parameter: fn(&mut P) -> &mut T,
+    items: Vec<(String, T)>,
 ) -> Html {
-    let current = P::of(&ui.state);
-    let selected = items.iter().find(|(_, parameters)| *parameters == current);
-    // If no item has the current parameters, the empty value leaves the menu without a selection.
+    let current = *parameter(&mut P::of(&ui.state));
+    let selected = items.iter().find(|(_, value)| *value == current);
+    // If no item has the current value, the empty text leaves the menu without a selection.
     let value = selected.map_or_default(|(text, _)| text.clone());
     let choices: Vec<(AttrValue, AttrValue)> = items
         .iter()
@@ -26,8 +27,9 @@ pub(super) fn menu<P: LabParameters>(
 
     let run = ui.run.clone();
     let on_change = Callback::from(move |chosen: String| {
-        if let Some((_, parameters)) = items.iter().find(|(text, _)| *text == chosen) {
-            run.emit(UiCommand::Ui(parameters.clone().into_change()));
+        if let Some(&(_, value)) = items.iter().find(|(text, _)| *text == chosen) {
+            let change = P::edit(move |parameters| *parameter(parameters) = value);
+            run.emit(UiCommand::Ui(change));
         }
     });
     html! {

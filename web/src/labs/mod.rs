@@ -2,6 +2,7 @@
 //! CRDTs and security. This code is downloaded on demand.
 
 mod bar;
+mod control;
 pub(crate) mod crdt;
 mod crdt_player;
 mod form;

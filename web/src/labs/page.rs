@@ -1,6 +1,8 @@
 //! The layout that all labs share: the question and its inputs on one side, the answer on the
 //! other.
 
+use std::rc::Rc;
+
 use raftworks_labs::form::Table;
 use raftworks_scenario::Scenario;
 use raftworks_view::t;
@@ -16,7 +18,7 @@ pub(super) struct LabPageProps {
     pub(super) question: &'static str,
     /// The fields, each as a `<label>` around its control.
     pub(super) inputs: Html,
-    /// The [`explore_button`], if Explore can show the result.
+    /// The [`ExploreButton`], if Explore can show the result.
     #[prop_or_default]
     pub(super) action: Html,
     /// The URL of the page in the book that explains the lab.
@@ -45,12 +47,35 @@ pub(super) fn LabPage(props: &LabPageProps) -> Html {
     }
 }
 
-/// Renders "Open in Explore", which is disabled without a scenario.
-pub(super) fn explore_button(ui: &UiContext, scenario: Option<Scenario>) -> Html {
+#[derive(Properties, PartialEq)]
+pub(super) struct ExploreButtonProps {
+    pub(super) ui: UiContext,
+    pub(super) scenario: Option<Scenario>,
+}
+
+/// The button "Open in Explore", which is disabled without a scenario.
+#[component]
+pub(super) fn ExploreButton(props: &ExploreButtonProps) -> Html {
+    // The press may follow a change that is not rendered yet, so it takes effect after a render.
+    let is_pressed = use_mut_ref(|| false);
+    let render = use_force_update();
+    let onclick = {
+        let is_pressed = Rc::clone(&is_pressed);
+        move |_: MouseEvent| {
+            is_pressed.replace(true);
+            render.force_update();
+        }
+    };
+
+    let ui = props.ui.clone();
+    let scenario = props.scenario.clone();
     let disabled = scenario.is_none();
-    let onclick = scenario.map(|scenario| {
-        let ui = ui.clone();
-        Callback::from(move |_: MouseEvent| open_in_explore(&ui, scenario.clone()))
+    use_effect(move || {
+        if is_pressed.take()
+            && let Some(scenario) = scenario
+        {
+            open_in_explore(&ui, scenario);
+        }
     });
 
     html! {

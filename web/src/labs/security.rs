@@ -8,7 +8,7 @@ use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
 
 use super::menu::menu;
-use super::page::{LabPage, explore_button, library_note};
+use super::page::{ExploreButton, LabPage, library_note};
 use crate::components::UiContext;
 
 /// Renders the Security lab.
@@ -29,7 +29,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
             ui={ui.clone()}
             question={t!("security-question")}
             inputs={inputs(ui, case, &shown.scenario.description)}
-            action={explore_button(ui, Some(shown.scenario.clone()))}
+            action={html! { <ExploreButton ui={ui.clone()} scenario={Some(shown.scenario.clone())} /> }}
             book_page="book/threats.html"
         >
             <div class="attack-result" data-part="answer" data-announce={join_sentences(&[&shown.headline, shown.reason])}>
@@ -49,19 +49,29 @@ fn SecurityLab(ui: &UiContext) -> Html {
 }
 
 fn inputs(ui: &UiContext, case: AttackCase, description: &str) -> Html {
-    let threats = THREATS.iter().map(|&threat| {
-        let name = labels::threat_name(threat).to_owned();
-        (name, AttackCase { threat, ..case })
-    });
-    let protections = PROTECTIONS.map(|protection| {
-        let name = labels::protection_name(protection).to_owned();
-        (name, AttackCase { protection, ..case })
-    });
+    let threats = menu(
+        ui,
+        "attack",
+        t!("security-attack"),
+        |case: &mut AttackCase| &mut case.threat,
+        THREATS
+            .iter()
+            .map(|&threat| (labels::threat_name(threat).to_owned(), threat))
+            .collect(),
+    );
+    let protections = menu(
+        ui,
+        "protection",
+        t!("security-protection"),
+        |case: &mut AttackCase| &mut case.protection,
+        PROTECTIONS
+            .map(|protection| (labels::protection_name(protection).to_owned(), protection))
+            .into(),
+    );
 
     html! {
         <>
-            { menu(ui, "attack", t!("security-attack"), threats.collect()) }
-            { menu(ui, "protection", t!("security-protection"), protections.into()) }
+            { threats }{ protections }
             <p class="lab-note">
                 { description }{ " " }
                 { labels::protection_description(case.protection) }

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use raftworks_view::app::lab_edit::LabEdit;
 use raftworks_view::app::share_link::{self, Pairs};
 use raftworks_view::app::state::{AppState, LabState, UiChange};
 
@@ -43,8 +44,16 @@ impl Inputs {
         Inputs(texts)
     }
 
-    /// Returns the UI change that stores the inputs. The URL omits the defaults.
-    pub fn into_change(self, form: &Form) -> UiChange {
+    /// Returns the UI change that applies `edit` to the inputs as they are by then.
+    pub fn edit(form: &Rc<Form>, edit: impl Fn(&Inputs) -> Inputs + 'static) -> UiChange {
+        let form = Rc::clone(form);
+        UiChange::EditLab(LabEdit::new(move |app| {
+            edit(&Inputs::of(&form, app)).into_state(&form)
+        }))
+    }
+
+    /// Wraps the inputs for storage in the application state. The URL omits the defaults.
+    pub(crate) fn into_state(self, form: &Form) -> LabState {
         let inputs = (form.normalize)(self);
         let mut changed = Vec::new();
         for field in &form.fields {
@@ -54,11 +63,11 @@ impl Inputs {
             }
         }
 
-        UiChange::SetLabState(LabState {
+        LabState {
             tab: form.tab,
             query: share_link::query(&changed),
             parameters: Rc::new(inputs),
-        })
+        }
     }
 
     /// Returns whether the inputs may be stored while the user is still typing: they are valid, and

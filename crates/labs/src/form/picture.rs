@@ -3,7 +3,7 @@
 use raftworks_sim::ServerId;
 use raftworks_view::i18n::join;
 
-use super::Inputs;
+use super::{Inputs, parse};
 use crate::t;
 
 /// The key of the hidden field that lists the failed servers.
@@ -75,18 +75,18 @@ impl SitePicture {
     pub fn has(&self, servers: &[ServerId], state: ServerState) -> bool {
         servers.iter().any(|&id| self.state(id) == state)
     }
+}
 
-    /// Returns `inputs` after a press on a server or a site. The press fails the voters among
-    /// `servers`, or restores them if they are all down.
-    pub fn toggle(&self, inputs: &Inputs, servers: &[ServerId]) -> Inputs {
-        let fails = self.has(servers, ServerState::Running);
-        let down = self.voters.iter().filter(|id| {
-            if servers.contains(id) {
-                fails
-            } else {
-                self.down.contains(id)
-            }
-        });
-        inputs.with(&[(DOWN, &join(down, ","))])
+/// Returns `inputs` after a press on a server or a site, which has these `voters`. The press fails
+/// them, or restores them if they are all down.
+pub fn toggle(inputs: &Inputs, voters: &[ServerId]) -> Inputs {
+    let mut down = inputs.parse(DOWN, parse::servers).unwrap_or_default();
+    let are_all_down = voters.iter().all(|id| down.contains(id));
+
+    down.retain(|id| !voters.contains(id));
+    if !are_all_down {
+        down.extend(voters);
     }
+    down.sort_unstable();
+    inputs.with(&[(DOWN, &join(down, ","))])
 }

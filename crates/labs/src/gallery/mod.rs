@@ -85,7 +85,8 @@ pub fn restore_from_url(fragment: &str) -> Result<UiChange, LinkError> {
     let query = share_link::pairs(fragment)?;
     let tab = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Labs);
     if let Some(form) = form(tab) {
-        return Ok(Inputs::from_query(&form, &query).into_change(&form));
+        let inputs = Inputs::from_query(&form, &query);
+        return Ok(UiChange::SetLabState(inputs.into_state(&form)));
     }
 
     Ok(match tab {

@@ -1,6 +1,7 @@
 //! State and behavior of the playground as a whole, independent of the UI framework.
 //!
 //! - `state`: the UI state and its reducer.
+//! - `lab_edit`: a change to some of a lab's parameters.
 //! - `commands`: everything that the user can trigger, with keyboard shortcuts and the command
 //!   palette.
 //! - `share_link`: the URL formats of share links and embeds.
@@ -21,6 +22,7 @@ pub mod embedding;
 pub mod figure;
 pub mod header;
 pub mod history;
+pub mod lab_edit;
 pub mod labels;
 pub mod sandbox;
 pub mod saved_runs;

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use raftworks_sim::ServerId;
 
 use crate::app::embedding::{EmbedControls, Embedding};
+use crate::app::lab_edit::LabEdit;
 use crate::selection::Selection;
 
 /// A tab of the playground, or one of the labs within the *Labs* tab. Each tab but *Labs* shows
@@ -261,6 +262,8 @@ pub enum UiChange {
     EndPartition,
     /// Shows a lab with these parameters.
     SetLabState(LabState),
+    /// Changes some of a lab's parameters.
+    EditLab(LabEdit),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
     SetPendingLabQuery(Option<Rc<str>>),
     /// Closes the panel and clears the selection.
@@ -347,7 +350,7 @@ impl AppState {
         // may hold their code, which must outlast any key press while the tab is being downloaded.
         let keeps_query = match change {
             UiChange::SwitchTab(_) | UiChange::SetLabState(_) => false,
-            UiChange::ShowRun(..) => true,
+            UiChange::ShowRun(..) | UiChange::EditLab(_) => true,
             _ => self.tab == Tab::Build,
         };
         if !keeps_query {
@@ -392,6 +395,7 @@ impl AppState {
                 next.run_kind = RunKind::Ordinary;
                 next.set_lab_state(state.clone());
             }
+            UiChange::EditLab(ref edit) => next.set_lab_state(edit.apply(self)),
             UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
             UiChange::ClosePanel => {
                 next.selection = Selection::Nothing;
