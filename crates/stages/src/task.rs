@@ -149,9 +149,7 @@ pub fn with_missing_stubs(source: &str, stage: Stage) -> String {
     }
 
     let code = without_comments_and_strings(source);
-    let is_separator =
-        |character: char| !(character.is_alphanumeric() || character == '_' || character == '$');
-    let lacks = |name: &str| !code.split(is_separator).any(|word| word == name);
+    let lacks = |name: &str| !mentions(&code, name);
 
     let mut needed = HANDLERS.to_vec();
     // The stub of `onStart` calls this helper.
@@ -172,6 +170,13 @@ pub fn with_missing_stubs(source: &str, stage: Stage) -> String {
     file
 }
 
+/// Returns whether `source` has every handler that `stage` needs, so that it may pass the stage.
+pub fn has_handlers(source: &str, stage: Stage) -> bool {
+    let code = without_comments_and_strings(source);
+    let mut needed = HANDLERS.iter().filter(|(_, first)| *first <= stage);
+    needed.all(|(name, _)| mentions(&code, name))
+}
+
 /// Returns `source` with a TODO comment above each of its functions that has a rule in `stage`.
 pub fn with_todos(source: &str, stage: Stage) -> String {
     let mut file = source.to_owned();
@@ -185,6 +190,12 @@ pub fn with_todos(source: &str, stage: Stage) -> String {
         }
     }
     file
+}
+
+fn mentions(code: &str, name: &str) -> bool {
+    let is_separator =
+        |character: char| !(character.is_alphanumeric() || character == '_' || character == '$');
+    code.split(is_separator).any(|word| word == name)
 }
 
 /// Returns the lines of the top-level function `name` in one of our files.

@@ -5,6 +5,7 @@ use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::{BuildCommand, CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange};
 
+use super::file::FILE_NAME;
 use crate::platform;
 
 /// Returns the palette's commands.
@@ -25,7 +26,7 @@ pub(crate) fn commands() -> Vec<CommandItem> {
         item(t!("tab-open"), t!("tab-open.also"), "", open),
         item(t!("tab-run"), "", run_key(), run),
         item(t!("tab-open-file"), t!("tab-open-file.also"), "", open_file),
-        item(t!("tab-download"), "", "", download),
+        item(&t!("tab-download", name = FILE_NAME), "", "", download),
     ];
 
     let stages = Stage::ALL.map(|stage| {

@@ -4,10 +4,10 @@
 
 use std::cell::{Cell, RefCell};
 
-use raftworks_stages::{Stage, Trial};
+use raftworks_stages::{Stage, Trial, t};
 use yew::prelude::*;
 
-use super::file::{SavedFile, use_saved_file};
+use super::file::{self, FILE_NAME, SavedFile, use_saved_file};
 use super::runner::{TestEvent, TestRun};
 use super::share::{SharedCode, linked_stage};
 use super::state::{Code, Outcome, Pane, ReadOnly, State};
@@ -75,6 +75,26 @@ pub(super) fn code(state: &State) -> Code {
     Code {
         stage: file.stage(),
         source: file.source(),
+    }
+}
+
+/// Downloads the code in the editor.
+pub(super) fn download() {
+    let state = state();
+    file::download(file_name(&state), &code(&state).source);
+}
+
+/// Returns the label of a button that calls [`download`].
+pub(super) fn download_label() -> String {
+    t!("tab-download", name = file_name(&state()))
+}
+
+/// Names the code in the editor. Only the user's own gets the name of their file.
+fn file_name(state: &State) -> &'static str {
+    match state.read_only() {
+        None => FILE_NAME,
+        Some(ReadOnly::Solution(_)) => "solution.js",
+        Some(ReadOnly::Shared(_)) => "shared.js",
     }
 }
 

@@ -10,12 +10,14 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use raftworks_stages::t;
+use raftworks_view::app::commands::UiCommand;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::bundles::{self, Unavailable};
+use super::controller;
 use super::editor_texts::Texts;
 use super::file::{self, SavedFile, link_button, use_saved_file};
 use crate::platform::Timeout;
@@ -67,6 +69,8 @@ pub(super) struct CodeEditorProps {
     pub(super) jump: Option<Jump>,
     /// Called on Ctrl+Enter.
     pub(super) on_run: Callback<()>,
+    /// Executes a command of the playground.
+    pub(super) on_command: Callback<UiCommand>,
 }
 
 /// Edits the user's file, or shows other code read-only.
@@ -84,31 +88,27 @@ pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
                 aria-labelledby={label_id(t!("code-name"))} hidden={!is_loaded} />
             <div class="code-status" role="status" hidden={is_loaded}>
                 if let Some(Err(reason)) = bundle {
-                    { unavailable(reason, props.read_only.clone()) }
+                    { unavailable(reason) }
                 } else {
                     <p class="muted">{ t!("code-loading") }</p>
                 }
             </div>
-            { file::notices(file) }
+            { file::notices(file, &props.on_command) }
         </div>
     }
 }
 
-fn unavailable(reason: Unavailable, read_only: Option<Rc<str>>) -> Html {
+fn unavailable(reason: Unavailable) -> Html {
     let text = match reason {
         Unavailable::NotBundled => t!("code-not-bundled"),
         Unavailable::Disconnected => t!("code-disconnected"),
         Unavailable::Unsupported => t!("code-unsupported"),
     };
-    let download = move || match &read_only {
-        Some(source) => file::download(source),
-        None => SavedFile::get().download(),
-    };
 
     html! {
         <>
             <p data-part="editor-unavailable">{ text }</p>
-            { link_button(t!("code-download"), "download-code", download) }
+            { link_button(&controller::download_label(), "download-code", controller::download) }
         </>
     }
 }
@@ -180,7 +180,7 @@ impl Mounted {
         let on_edit = Closure::<dyn Fn(String, bool)>::new(|text: String, is_replacement| {
             let file = SavedFile::get();
             if is_replacement {
-                file.replace(&text, file.stage());
+                file.paste(&text);
             } else {
                 file.edit(&text);
             }

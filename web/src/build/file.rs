@@ -10,16 +10,20 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_stages::{Stage, Trial, t};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Dialog, UiChange};
 use store::{Backup, Displaced, KEY_PREFIX, Storage, Store};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::on_choice;
-use crate::platform::{self, Listener};
+use crate::platform::{self, Listener, TaskTimer};
 
 /// The name of the downloaded file.
 pub(super) const FILE_NAME: &str = "raft.js";
+/// The delay before failed writes are repeated. No event reports that this page has made room.
+const RETRY_DELAY_MS: u32 = 1_000;
 
 thread_local! {
     static STORE: RefCell<Store<LocalStorage>> = RefCell::new(open());
@@ -27,6 +31,8 @@ thread_local! {
     static SUBSCRIBERS: RefCell<Vec<Callback<()>>> = const { RefCell::new(Vec::new()) };
     /// Asks for confirmation before the page is closed with unsaved code.
     static UNLOAD_WARNING: RefCell<Option<Listener>> = const { RefCell::new(None) };
+    /// Repeats the writes that have failed.
+    static RETRY: TaskTimer = TaskTimer::default();
 }
 
 /// A handle to the file, which lives as long as the page.
@@ -81,6 +87,11 @@ impl SavedFile {
         change(|store| store.replace(source, stage));
     }
 
+    /// Replaces the code with a text that was pasted over it, and keeps it as an earlier version.
+    pub(super) fn paste(self, source: &str) {
+        change(|store| store.paste(source));
+    }
+
     /// Replaces the code with the `source` of the file `name`, and keeps the current code as an
     /// earlier version. Returns `false` if they are equal.
     pub(super) fn open(self, name: &str, source: &str) -> bool {
@@ -104,7 +115,7 @@ impl SavedFile {
 
     /// Downloads the code.
     pub(super) fn download(self) {
-        download(&self.source());
+        download(FILE_NAME, &self.source());
     }
 }
 
@@ -120,9 +131,9 @@ pub(super) fn use_saved_file() -> SavedFile {
     SavedFile::get()
 }
 
-/// Downloads `source` as `raft.js`.
-pub(super) fn download(source: &str) {
-    platform::save_text(FILE_NAME, "text/javascript", source);
+/// Downloads `source` as the file `name`.
+pub(super) fn download(name: &str, source: &str) {
+    platform::save_text(name, "text/javascript", source);
 }
 
 /// Renders a link-like button.
@@ -144,7 +155,7 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
     let item = |backup: &Backup| {
         let count = backup.source.lines().count();
         let label = t!("file-backup", time = local_time(backup.time_ms), count);
-        let restore = restorer(file, backup);
+        let restore = restorer(backup);
         let onclick = on_choice(Callback::from(move |()| restore()));
         html! { <button type="button" data-action="restore-file" {onclick}>{ label }</button> }
     };
@@ -157,17 +168,20 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
 }
 
 /// Renders the notices that the file is not saved, and that a version can be brought back.
-pub(super) fn notices(file: SavedFile) -> Html {
+pub(super) fn notices(file: SavedFile, run: &Callback<UiCommand>) -> Html {
+    let run = run.clone();
+    let show_runs = move || run.emit(UiCommand::Ui(UiChange::OpenDialog(Dialog::SavedRuns)));
     let (is_saved, displaced) =
         STORE.with_borrow(|store| (store.is_saved(), store.displaced().cloned()));
     html! {
         <>
-            <div role="status">{ displaced.map(|displaced| displaced_notice(file, &displaced)) }</div>
+            <div role="status">{ displaced.as_ref().map(displaced_notice) }</div>
             <div role="alert">
                 if !is_saved {
                     <div class="code-notice" data-part="unsaved">
                         <p><b>{ t!("file-unsaved") }</b>{ " " }{ t!("file-unsaved.reason") }</p>
                         { download_button(file) }
+                        { link_button(t!("file-unsaved.runs"), "show-saved-runs", show_runs) }
                     </div>
                 }
             </div>
@@ -175,7 +189,7 @@ pub(super) fn notices(file: SavedFile) -> Html {
     }
 }
 
-fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
+fn displaced_notice(displaced: &Displaced) -> Html {
     let undo = t!("file-replaced.undo");
     let (text, label, backup) = match displaced {
         Displaced::Replaced(backup) => (t!("file-replaced").to_owned(), undo, backup),
@@ -190,7 +204,7 @@ fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
     html! {
         <div class="code-notice" data-part="displaced">
             <p>{ text }</p>
-            { link_button(label, "undo-replace", restorer(file, backup)) }
+            { link_button(label, "undo-replace", restorer(backup)) }
             <button
                 type="button"
                 class="dismiss"
@@ -203,9 +217,9 @@ fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
     }
 }
 
-fn restorer(file: SavedFile, backup: &Backup) -> impl Fn() + use<> {
+fn restorer(backup: &Backup) -> impl Fn() + use<> {
     let backup = backup.clone();
-    move || file.replace(&backup.source, backup.stage)
+    move || change(|store| store.restore(&backup))
 }
 
 fn local_time(time_ms: f64) -> String {
@@ -255,6 +269,9 @@ fn change<R>(act: impl FnOnce(&mut Store<LocalStorage>) -> R) -> R {
 
     let unsaved = STORE.with_borrow(|store| (!store.is_saved()).then(|| store.source()));
     protect_unsaved(unsaved.as_deref());
+    if STORE.with_borrow(Store::has_failed_writes) {
+        RETRY.with(|retry| retry.schedule(RETRY_DELAY_MS, || change(Store::refresh)));
+    }
 
     for subscriber in SUBSCRIBERS.with_borrow(Vec::clone) {
         subscriber.emit(());

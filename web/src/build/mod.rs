@@ -75,7 +75,7 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
         }
         BuildCommand::RunTests => controller::run_tests(player),
         BuildCommand::OpenFile => open_file::choose(player),
-        BuildCommand::Download => file::download(&controller::code(&controller::state()).source),
+        BuildCommand::Download => file::SavedFile::get().download(),
         BuildCommand::NextStep => controller::seek_step(player, Direction::Forward),
         BuildCommand::PreviousStep => controller::seek_step(player, Direction::Backward),
     }

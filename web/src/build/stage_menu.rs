@@ -15,7 +15,6 @@ use crate::components::menu::{menu_with, on_choice};
 pub(super) fn render(frame: &Frame<'_>) -> Html {
     let stage = frame.code.stage;
     let read_only = frame.state.read_only();
-    let source = frame.code.source.clone();
     let player = frame.ui.player.clone();
     let items = html! {
         <>
@@ -29,7 +28,7 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
                 { item("show-solution", t!("tab-show-solution"), controller::show_solution) }
             }
             { item("open-file", t!("tab-open-file"), move || open_file::choose(&player)) }
-            { item("download", t!("tab-download"), move || file::download(&source)) }
+            { item("download", &controller::download_label(), controller::download) }
             if read_only.is_none() {
                 { file::backup_items(SavedFile::get()) }
             }

@@ -5,7 +5,6 @@ use raftworks_stages::task::Task;
 use yew::prelude::*;
 
 use crate::build::controller::{self, change};
-use crate::build::file;
 use crate::build::state::{Brief, Hint, Outcome, State};
 use crate::build::view::Frame;
 
@@ -25,13 +24,14 @@ pub(super) fn render(frame: &Frame<'_>) -> Vec<Html> {
     let mut buttons = match &*result.outcome {
         Outcome::Failed(_) => vec![hint_button(result.hint)],
         Outcome::Passed(..) if result.code.stage.next().is_none() => {
-            let source = result.code.source.clone();
             vec![
                 next_steps_link(),
                 link("play-with-cluster", t!("tab-play"), frame.play()),
-                link("download-code", t!("tab-download"), move || {
-                    file::download(&source);
-                }),
+                link(
+                    "download-code",
+                    &controller::download_label(),
+                    controller::download,
+                ),
             ]
         }
         Outcome::Passed(..) => {

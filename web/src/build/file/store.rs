@@ -10,12 +10,14 @@
 //!    text becomes a backup, and it continues with the stored one.
 //!
 //! For example, if the storage is full when the user resets the file, the backup cannot be written.
-//! The stored file then stays as it is, and [`Store::is_saved`] returns `false`.
+//! The stored file then stays as it is, and [`Store::is_saved`] returns `false`. Nothing is deleted
+//! to make room: [`Store::refresh`] repeats the writes, first the backups, then the file, and then
+//! the progress, which describes that file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use raftworks_stages::task::{with_missing_stubs, with_todos};
+use raftworks_stages::task::{has_handlers, with_missing_stubs, with_todos};
 use raftworks_stages::{Stage, Trial};
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +28,7 @@ const STAGE_KEY: &str = "raftworks-build-stage";
 const PASSED_KEY: &str = "raftworks-build-passed";
 const FAILURE_KEY: &str = "raftworks-build-failure";
 const VISITS_KEY: &str = "raftworks-build-visits";
+const IMPORTED_KEY: &str = "raftworks-build-imported";
 
 /// The number of lines that an edit can remove without causing a backup, however short the file is.
 const FEW_LINES: usize = 5;
@@ -43,8 +46,11 @@ pub(super) trait Storage {
 pub(super) struct Backup {
     pub(super) source: String,
     pub(super) stage: Stage,
-    /// The time at which it was replaced, in milliseconds since 1970.
+    /// The time at which it was last replaced, in milliseconds since 1970.
     pub(super) time_ms: f64,
+    /// The value of [`Store::is_imported`] at that time.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_imported: bool,
 }
 
 /// The reason why the editor no longer shows a version, which the user may want back.
@@ -70,6 +76,9 @@ pub(super) struct Store<S> {
     /// The stored file, as this tab last read or wrote it.
     stored: Option<Rc<str>>,
     stage: Stage,
+    /// Whether the file was opened or pasted, and has failed no test since. It may then have solved
+    /// later stages in another browser.
+    is_imported: bool,
     passed: BTreeSet<Stage>,
     last_failure: Option<Trial>,
     /// The stored backups. Each is under the key of its index.
@@ -77,8 +86,8 @@ pub(super) struct Store<S> {
     /// Backups that must be written before the file.
     unsaved_backups: Vec<Backup>,
     displaced: Option<Displaced>,
-    /// This tab's copy of the stored visits, for when the storage is full or disabled.
-    visits: Visits,
+    /// The JSON of the other values that are not written yet, by their key.
+    unsaved_progress: BTreeMap<&'static str, String>,
 }
 
 impl<S: Storage> Store<S> {
@@ -90,12 +99,13 @@ impl<S: Storage> Store<S> {
             text: None,
             stored: None,
             stage: Stage::Election,
+            is_imported: false,
             passed: BTreeSet::new(),
             last_failure: None,
             backups: Vec::new(),
             unsaved_backups: Vec::new(),
             displaced: None,
-            visits: Visits::new(),
+            unsaved_progress: BTreeMap::new(),
         };
         store.refresh();
         store
@@ -123,9 +133,17 @@ impl<S: Storage> Store<S> {
         self.last_failure.as_ref()
     }
 
-    /// Returns the earlier versions, oldest first.
+    /// Returns the earlier versions, in the order in which they were last replaced.
     pub(super) fn backups(&self) -> impl DoubleEndedIterator<Item = &Backup> {
-        self.backups.iter().chain(&self.unsaved_backups)
+        let is_queued = |backup: &Backup| {
+            let mut queued = self.unsaved_backups.iter();
+            queued.any(|other| other.source == backup.source)
+        };
+        let stored = self.backups.iter().filter(|backup| !is_queued(backup));
+
+        let mut backups: Vec<&Backup> = stored.chain(&self.unsaved_backups).collect();
+        backups.sort_by(|a, b| a.time_ms.total_cmp(&b.time_ms));
+        backups.into_iter()
     }
 
     pub(super) fn displaced(&self) -> Option<&Displaced> {
@@ -141,16 +159,29 @@ impl<S: Storage> Store<S> {
         self.text == self.stored && self.unsaved_backups.is_empty()
     }
 
+    /// Returns whether [`Store::refresh`] has any write to retry.
+    pub(super) fn has_failed_writes(&self) -> bool {
+        !self.is_saved() || !self.unsaved_progress.is_empty()
+    }
+
     /// Follows the changes of other tabs, and retries the writes that have failed.
     pub(super) fn refresh(&mut self) {
         self.synchronize();
         self.backups = self.read_backups();
         self.stage = self.read(STAGE_KEY).unwrap_or(self.stage);
-        let passed: Vec<Stage> = self.read(PASSED_KEY).unwrap_or_default();
-        self.passed.extend(passed);
+        self.is_imported = self.read(IMPORTED_KEY).unwrap_or(self.is_imported);
         if let Some(last_failure) = self.read(FAILURE_KEY) {
             self.last_failure = last_failure;
         }
+
+        // The passes of all tabs add up, so an unsaved list must not hide the stored one.
+        let has_unsaved_passes = self.unsaved_progress.remove(PASSED_KEY).is_some();
+        let passed: Vec<Stage> = self.read(PASSED_KEY).unwrap_or_default();
+        self.passed.extend(passed);
+        if has_unsaved_passes {
+            self.write(PASSED_KEY, &self.passed.clone());
+        }
+        self.write_progress();
     }
 
     /// Saves the text of the editor.
@@ -168,13 +199,19 @@ impl<S: Storage> Store<S> {
 
     /// Replaces the file and the stage, and keeps the current file as a backup.
     pub(super) fn replace(&mut self, source: &str, stage: Stage) {
-        self.refresh();
-        if *self.source() != *source {
-            self.displaced = self.queue_backup().map(Displaced::Replaced);
-            self.text = Some(source.into());
-            self.synchronize();
-        }
+        self.replace_text(source, false);
         self.set_stage(stage);
+    }
+
+    /// Returns to an earlier version, and keeps the current file as a backup.
+    pub(super) fn restore(&mut self, backup: &Backup) {
+        self.replace_text(&backup.source, backup.is_imported);
+        self.set_stage(backup.stage);
+    }
+
+    /// Replaces the file with a text that was pasted over it, and keeps it as a backup.
+    pub(super) fn paste(&mut self, source: &str) {
+        self.replace_text(source, true);
     }
 
     /// Replaces the file with the `source` of the file `name`, and keeps whatever it was as a backup.
@@ -188,13 +225,12 @@ impl<S: Storage> Store<S> {
         let backup = self.to_backup();
         self.queue(backup.clone());
         self.displaced = Some(Displaced::Opened(name.to_owned(), backup));
-        self.text = Some(source.into());
-        self.synchronize();
+        self.set_text(source, true);
         true
     }
 
     /// Switches to `stage`. The user's code stays, and gets stubs for the handlers that it lacks.
-    /// A later stage that is not passed yet also marks the functions to change.
+    /// A later stage that the code has not solved yet also marks the functions to change.
     ///
     /// Until the next edit, returning to a stage restores the text that the file had there.
     pub(super) fn select_stage(&mut self, stage: Stage) {
@@ -204,7 +240,7 @@ impl<S: Storage> Store<S> {
         };
 
         // The nearest visit below `stage` has no stubs of later stages.
-        let mut visits = self.take_visits(&text);
+        let mut visits = self.visits_up_to(&text);
         let nearest = visits.range(..=stage).next_back();
         if let Some((&from, source)) = nearest.or(visits.first_key_value()) {
             let adapted = self.adapt_to_stage(source, from, stage);
@@ -215,30 +251,45 @@ impl<S: Storage> Store<S> {
         self.synchronize();
         self.set_stage(stage);
         self.write(VISITS_KEY, &visits);
-        self.visits = visits;
     }
 
     pub(super) fn record_pass(&mut self, stage: Stage) {
         self.refresh();
         self.passed.insert(stage);
-        self.write(PASSED_KEY, &self.passed);
+        self.write(PASSED_KEY, &self.passed.clone());
 
         self.last_failure.take_if(|trial| trial.stage == stage);
-        self.write(FAILURE_KEY, &self.last_failure);
+        self.write(FAILURE_KEY, &self.last_failure.clone());
     }
 
     pub(super) fn record_failure(&mut self, trial: Trial) {
+        self.write(FAILURE_KEY, &trial);
         self.last_failure = Some(trial);
-        self.write(FAILURE_KEY, &self.last_failure);
+        self.set_imported(false);
+    }
+
+    fn replace_text(&mut self, source: &str, is_imported: bool) {
+        self.refresh();
+        if *self.source() != *source {
+            self.displaced = self.queue_backup().map(Displaced::Replaced);
+            self.set_text(source, is_imported);
+        }
+    }
+
+    fn set_text(&mut self, source: &str, is_imported: bool) {
+        // After Undo, the backup that did not fit would only keep the same text from being saved.
+        self.unsaved_backups
+            .retain(|backup| backup.source != source);
+        self.text = Some(source.into());
+        self.synchronize();
+        self.set_imported(is_imported);
     }
 
     /// Returns the visits that led to `text`, which is the file. They include the current stage.
-    fn take_visits(&mut self, text: &str) -> Visits {
-        let stored = self.read(VISITS_KEY).unwrap_or_default();
-        for visits in [stored, std::mem::take(&mut self.visits)] {
-            if visits.get(&self.stage).is_some_and(|known| known == text) {
-                return visits;
-            }
+    fn visits_up_to(&self, text: &str) -> Visits {
+        let visits: Visits = self.read(VISITS_KEY).unwrap_or_default();
+        if visits.get(&self.stage).is_some_and(|known| known == text) {
+            return visits;
         }
         Visits::from([(self.stage, text.to_owned())])
     }
@@ -248,10 +299,21 @@ impl<S: Storage> Store<S> {
             text.to_owned()
         } else if is_starting_file(text) {
             stage.starting_file().to_owned()
-        } else if stage > from && !self.has_passed(stage) {
+        } else if stage > from && !self.may_have_solved(text, stage) {
             with_missing_stubs(&with_todos(text, stage), stage)
         } else {
             with_missing_stubs(text, stage)
+        }
+    }
+
+    fn may_have_solved(&self, text: &str, stage: Stage) -> bool {
+        self.has_passed(stage) || (self.is_imported && has_handlers(text, stage))
+    }
+
+    fn set_imported(&mut self, is_imported: bool) {
+        if self.is_imported != is_imported {
+            self.is_imported = is_imported;
+            self.write(IMPORTED_KEY, &is_imported);
         }
     }
 
@@ -309,10 +371,14 @@ impl<S: Storage> Store<S> {
     }
 
     fn to_backup(&self) -> Backup {
+        // The time orders the backups, so it must advance even if the clock was set back.
+        let newest = self.backups().next_back();
+        let earliest_ms = newest.map_or(0.0, |backup| backup.time_ms + 1.0);
         Backup {
             source: self.source().to_string(),
             stage: self.stage,
-            time_ms: (self.now_ms)(),
+            time_ms: (self.now_ms)().max(earliest_ms),
+            is_imported: self.is_imported,
         }
     }
 
@@ -342,21 +408,18 @@ impl<S: Storage> Store<S> {
         }
     }
 
-    /// Writes `backup` unless one with the same text is stored. Returns whether one is stored now.
+    /// Writes `backup`, in place of any with the same text. Returns whether that succeeded.
     fn write_backup(&mut self, backup: &Backup) -> bool {
         // Another tab may have added backups, which a stale count would overwrite.
         self.backups = self.read_backups();
-        if self
-            .backups
-            .iter()
-            .any(|other| other.source == backup.source)
-        {
-            return true;
-        }
+        let mut stored = self.backups.iter();
+        let same = stored.position(|other| other.source == backup.source);
 
-        let is_written = self.write(&backup_key(self.backups.len()), backup);
+        let key = backup_key(same.unwrap_or(self.backups.len()));
+        let is_written =
+            serde_json::to_string(backup).is_ok_and(|json| self.storage.set(&key, &json));
         if is_written {
-            self.backups.push(backup.clone());
+            self.backups = self.read_backups();
         }
         is_written
     }
@@ -369,6 +432,7 @@ impl<S: Storage> Store<S> {
                 source,
                 stage: self.stage,
                 time_ms: 0.0,
+                is_imported: false,
             })
         };
         (0..usize::MAX)
@@ -377,12 +441,26 @@ impl<S: Storage> Store<S> {
             .collect()
     }
 
+    /// Reads a value of the progress.
     fn read<T: for<'a> Deserialize<'a>>(&self, key: &str) -> Option<T> {
-        serde_json::from_str(&self.storage.get(key)?).ok()
+        let unsaved = self.unsaved_progress.get(key).cloned();
+        serde_json::from_str(&unsaved.or_else(|| self.storage.get(key))?).ok()
     }
 
-    fn write(&self, key: &str, value: &impl Serialize) -> bool {
-        serde_json::to_string(value).is_ok_and(|json| self.storage.set(key, &json))
+    /// Writes a value of the progress, now or once there is room.
+    fn write(&mut self, key: &'static str, value: &impl Serialize) {
+        if let Ok(json) = serde_json::to_string(value) {
+            self.unsaved_progress.insert(key, json);
+        }
+        self.write_progress();
+    }
+
+    fn write_progress(&mut self) {
+        // A reload must not pair the stored file with the stage of one that was never saved.
+        if self.is_saved() {
+            self.unsaved_progress
+                .retain(|key, json| !self.storage.set(key, json));
+        }
     }
 }
 
@@ -588,7 +666,76 @@ mod tests {
                 matches!(displaced, Some(Displaced::Replaced(backup)) if backup.source == code(name))
             );
         }
-        assert_eq!(backups(&browser.open_tab()), [code("a"), code("b")]);
+        assert_eq!(backups(&browser.open_tab()), [code("b"), code("a")]);
+    }
+
+    #[test]
+    fn the_newest_backup_is_the_code_that_was_just_replaced() {
+        let replacements: [fn(&mut Store<&Browser>); 4] = [
+            |tab| tab.replace("shared", Stage::Commit),
+            |tab| _ = tab.open_file("raft.js", "opened"),
+            |tab| tab.paste("pasted"),
+            |tab| tab.edit("x"),
+        ];
+        for replace in replacements {
+            for is_full in [false, true] {
+                let browser = Browser::default();
+                let mut tab = browser.open_tab();
+                tab.edit(&code("newer"));
+                tab.open_file("raft.js", &code("older"));
+                let newer = tab.backups().next_back().unwrap().clone();
+                tab.restore(&newer);
+
+                browser.is_full.set(is_full);
+                replace(&mut tab);
+                let expected = [code("older"), code("newer")];
+                assert_eq!(backups(&tab), expected);
+                assert_eq!(backups(&browser.open_tab()), expected);
+            }
+        }
+    }
+
+    #[test]
+    fn code_from_another_browser_gets_no_todo_for_the_stages_that_it_solves() {
+        let imports: [fn(&mut Store<&Browser>, &str); 3] = [
+            |tab, source| _ = tab.open_file("raft.js", source),
+            |tab, source| tab.paste(source),
+            |tab, source| {
+                tab.open_file("raft.js", source);
+                tab.replace("other", Stage::Election);
+                let opened = tab.backups().next_back().unwrap().clone();
+                tab.restore(&opened);
+            },
+        ];
+        for import in imports {
+            for solved in Stage::ALL {
+                let browser = Browser::default();
+                import(&mut browser.open_tab(), solved.solution());
+
+                let mut tab = browser.open_tab();
+                let edited = format!("{}// mine", solved.solution());
+                tab.edit(&edited);
+                for stage in Stage::ALL.into_iter().filter(|&stage| stage <= solved) {
+                    tab.select_stage(stage);
+                    assert_eq!(*tab.source(), edited, "stage {stage} of {solved}");
+                    tab.record_pass(stage);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn an_opened_file_gets_todos_once_it_lacks_a_handler_or_has_failed() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.open_file("raft.js", Stage::Heartbeats.solution());
+        tab.select_stage(Stage::Replication);
+        assert!(tab.source().contains("in stage 3."));
+
+        tab.record_failure(trial(Stage::Replication));
+        tab.edit(Stage::Replication.solution());
+        tab.select_stage(Stage::Commit);
+        assert!(tab.source().contains("in stage 4."));
     }
 
     #[test]
@@ -670,6 +817,45 @@ mod tests {
     }
 
     #[test]
+    fn a_full_storage_stays_as_it_is_and_gets_everything_once_there_is_room() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.replace(&code("a"), Stage::Heartbeats);
+        tab.replace(&code("b"), Stage::Heartbeats);
+        let stored = browser.values.borrow().clone();
+
+        browser.is_full.set(true);
+        tab.replace("shared", Stage::Commit);
+        tab.edit(&code("c"));
+        tab.open_file("raft.js", "opened");
+        tab.record_pass(Stage::Commit);
+        tab.refresh();
+        assert_eq!(*browser.values.borrow(), stored);
+        assert_eq!((&*tab.source(), tab.stage()), ("opened", Stage::Commit));
+
+        browser.is_full.set(false);
+        browser.open_tab().record_pass(Stage::Election);
+        tab.refresh();
+        assert!(!tab.has_failed_writes());
+        let tab = browser.open_tab();
+        assert_eq!((&*tab.source(), tab.stage()), ("opened", Stage::Commit));
+        assert_eq!(backups(&tab), ["a", "b", "c"].map(code));
+        assert!(tab.has_passed(Stage::Election) && tab.has_passed(Stage::Commit));
+    }
+
+    #[test]
+    fn undoing_a_replacement_needs_no_room() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.edit(&code("a"));
+        browser.is_full.set(true);
+        tab.replace(Stage::Election.starting_file(), Stage::Election);
+        let replaced = tab.backups().next_back().unwrap().clone();
+        tab.restore(&replaced);
+        assert!(tab.is_saved());
+    }
+
+    #[test]
     fn an_open_tab_saves_its_file_again_after_the_storage_is_cleared() {
         let browser = Browser::default();
         let mut tab = browser.open_tab();
@@ -689,6 +875,7 @@ mod tests {
                 PASSED_KEY,
                 FAILURE_KEY,
                 VISITS_KEY,
+                IMPORTED_KEY,
                 &backup_key(0),
             ] {
                 browser.set(key, damage);

@@ -84,8 +84,10 @@ impl<'a> Frame<'a> {
     /// Returns the action that opens Explore on the code in the editor.
     pub(in crate::build) fn play(&self) -> impl Fn() + use<> {
         let ui = self.ui.clone();
-        let code = self.code.clone();
-        move || play::open(&ui, &code.source, code.stage)
+        move || {
+            let code = controller::code(&controller::state());
+            play::open(&ui, &code.source, code.stage);
+        }
     }
 
     pub(super) fn run(&self) -> Option<&'a TestedRun> {

@@ -91,6 +91,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
                 {mark}
                 {jump}
                 on_run={on_run.clone()}
+                on_command={frame.ui.run.clone()}
                 read_only={state.read_only().map(|read_only| read_only.code().source)}
                 tested={state.result().map(|result| Rc::clone(&result.code.source))}
                 syntax_error={outcome.and_then(Outcome::error_position)}
