@@ -4,6 +4,8 @@
 #[cfg(target_arch = "wasm32")]
 mod break_it;
 #[cfg(target_arch = "wasm32")]
+mod build_file;
+#[cfg(target_arch = "wasm32")]
 mod captions;
 #[cfg(target_arch = "wasm32")]
 mod challenges;
@@ -33,6 +35,8 @@ mod js_api;
 #[cfg(target_arch = "wasm32")]
 mod keyboard;
 #[cfg(target_arch = "wasm32")]
+mod lab_inputs;
+#[cfg(target_arch = "wasm32")]
 mod labs;
 #[cfg(target_arch = "wasm32")]
 mod members;
@@ -47,6 +51,8 @@ mod presentation;
 #[cfg(target_arch = "wasm32")]
 mod progress;
 #[cfg(target_arch = "wasm32")]
+mod quick_presses;
+#[cfg(target_arch = "wasm32")]
 mod random_faults;
 #[cfg(target_arch = "wasm32")]
 mod rewind;
@@ -54,9 +60,12 @@ mod rewind;
 mod routes;
 #[cfg(target_arch = "wasm32")]
 mod run_list;
+#[cfg(target_arch = "wasm32")]
 mod saved_runs;
 #[cfg(target_arch = "wasm32")]
 mod screen_readers;
+#[cfg(target_arch = "wasm32")]
+mod scripted_text;
 #[cfg(target_arch = "wasm32")]
 mod session;
 #[cfg(target_arch = "wasm32")]
@@ -66,7 +75,11 @@ mod steps;
 #[cfg(target_arch = "wasm32")]
 mod support;
 #[cfg(target_arch = "wasm32")]
+mod theme;
+#[cfg(target_arch = "wasm32")]
 mod toolbar;
+#[cfg(target_arch = "wasm32")]
+mod unfinished_work;
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -26,6 +26,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         START,
         without_scripts,
     ),
+    test("contents_pages_keep_the_chosen_theme", START, theme),
     chromium_only(BrowserTest {
         device: DeviceProfile::PHONE,
         ..test("contents_pages_are_accessible", START, accessibility)
@@ -160,6 +161,25 @@ fn without_scripts(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let script = include_str!("../scripts/static_pages.js");
     let findings = browser.run_with(script, &json!([server.url(SUB_FOLDER)]))?;
     check_no_findings(&texts(&findings))
+}
+
+fn theme(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.click("[data-menu=more] > summary")?;
+    browser.click("[data-command='Switch theme']")?;
+    let shown = "return document.documentElement.dataset.theme ?? 'system'";
+    check_eq("the first press", browser.run(shown)?, json!("dark"))?;
+
+    for (path, theme) in [
+        ("learn/", "dark"),
+        ("questions/figure-8/", "dark"),
+        ("raft-in-ten-minutes/", "dark"),
+        ("index.html", "dark"),
+        ("embed.html?scenario=leader-crash", "system"),
+    ] {
+        browser.navigate(&server.url(path))?;
+        check_eq(path, browser.run(shown)?, json!(theme))?;
+    }
+    Ok(())
 }
 
 fn accessibility(browser: &Browser<'_>, server: &TestServer) -> TestResult {
