@@ -185,6 +185,8 @@ async fn no_button_that_looks_up_a_chapter_moves_the_place() {
     let page = in_chapter_5(4).await;
     page.type_text("/").await;
     page.fill("Search", chapter_file(10).unwrap().title()).await;
+    // A stage of Build has the same title, and comes first.
+    page.press("ArrowDown").await;
     page.press("Enter").await;
     read_on(&page, 10).await;
     assert_place(&page, 5, 4).await;

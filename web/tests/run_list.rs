@@ -111,6 +111,7 @@ async fn the_menu_has_the_latest_runs_and_its_dialog_renames_any() {
         );
         page.click("<b>Talk</b>").await;
         assert_eq!(page.state()["seed"], "58");
+        page.advance(SECOND_MS).await;
         assert_eq!(page.eval("document.title"), "Run · Raftworks");
     }
 }
@@ -119,12 +120,12 @@ async fn the_menu_has_the_latest_runs_and_its_dialog_renames_any() {
 async fn full_storage_offers_the_file_and_the_list_and_saving_resumes() {
     let page = Page::open_on(Device::PHONE, "#tab=explore").await;
     page.eval(
-        "for (const title of 'ABC') raftworks.open(`title \"${title}\"\n# ${'x'.repeat(330000)}`)",
+        "for (const title of 'VWXYZ') raftworks.open(`title \"${title}\"\n# ${'%'.repeat(65000)}`)",
     );
     page.eval("raftworks.open('title \"D\"'); raftworks.pause()");
     page.advance(SECOND_MS).await;
     page.press("e").await;
-    page.fill("Scenario", &format!("# {}", "y".repeat(20_000)))
+    page.fill("Scenario", &format!("# {}", "y".repeat(30_000)))
         .await;
     page.advance(SECOND_MS).await;
 
@@ -132,7 +133,7 @@ async fn full_storage_offers_the_file_and_the_list_and_saving_resumes() {
     assert!(alert.starts_with("“D” is not saved"), "{alert}");
     assert!(page.has_control("Save file"));
     page.click("Show your runs").await;
-    assert_eq!(page.texts(LISTED_RUNS), ["D", "C", "B", "A"]);
+    assert_eq!(page.texts(LISTED_RUNS), ["D", "Z", "Y", "X", "W", "V"]);
     assert_eq!(page.texts("[data-part=unsaved-run] b"), ["D"]);
 
     page.click_on("li:last-child > [data-action=delete-listed-run]")
@@ -142,7 +143,7 @@ async fn full_storage_offers_the_file_and_the_list_and_saving_resumes() {
     page.click("Continue “D”").await;
     page.press("e").await;
     let length = "document.querySelector('[data-part=scenario-text]').value.length";
-    assert_eq!(page.eval(length), 20_002);
+    assert_eq!(page.eval(length), 30_002);
 }
 
 #[wasm_bindgen_test]
@@ -171,9 +172,9 @@ async fn replay_plays_the_users_actions_and_captions_from_the_start() {
     open_menu(&page).await;
     page.click("Replay this run").await;
     assert_eq!(page.count(".server.down"), 0);
-    assert!(!page.shows("The leader is gone."));
-    page.advance_until(|| page.shows("The leader is gone."))
-        .await;
+    let shows_caption = || page.texts(".by-user .headline") == ["The leader is gone."];
+    assert!(!shows_caption());
+    page.advance_until(shows_caption).await;
     assert_eq!(page.count(".server.down"), 1);
 }
 

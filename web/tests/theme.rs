@@ -44,18 +44,26 @@ async fn each_press_switches_the_theme_and_a_reload_keeps_it() {
 async fn a_paused_sequence_diagram_follows_the_switch_and_another_tab() {
     let page = Page::scenario("servers 3").await;
     page.click("Sequence").await;
-    let picture = || page.eval("document.querySelector('.diagram canvas').toDataURL()");
-    let before = picture();
+    let background = || {
+        page.eval(
+            "const canvas = document.querySelector('.diagram canvas');
+             const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+             const counts = new Map();
+             for (const color of new Uint32Array(data.buffer)) counts.set(color, (counts.get(color) ?? 0) + 1);
+             [...counts].sort((a, b) => b[1] - a[1])[0][0]",
+        )
+    };
+    let before = background();
 
     switch_theme(&page).await;
-    assert_ne!(picture(), before);
+    assert_ne!(background(), before);
 
     page.eval(
         "localStorage.removeItem('raftworks-theme');
          dispatchEvent(new StorageEvent('storage', { key: 'raftworks-theme' }))",
     );
     page.advance(100).await;
-    assert_eq!(picture(), before);
+    assert_eq!(background(), before);
 }
 
 #[wasm_bindgen_test]

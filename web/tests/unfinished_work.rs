@@ -127,6 +127,6 @@ async fn an_animation_is_downloaded_although_share_has_made_way_for_the_captions
     ];
     click_at_once(&page, &presses).await;
     assert!(page.shows("Caption at"));
-    page.advance_until(|| page.eval("window.saved") == "raft animated.svg")
+    page.advance_until(|| page.eval("window.saved ?? null") == "raft animated.svg")
         .await;
 }

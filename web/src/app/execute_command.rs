@@ -67,7 +67,10 @@ pub(super) fn execute_command(
             tabs::disable_rule(player, rule);
             dispatcher.dispatch(UiChange::SwitchTab(Tab::BreakIt));
         }
-        UiCommand::Replay => player.update(Playback::replay),
+        UiCommand::Replay => {
+            player.update(Playback::replay);
+            dispatcher.dispatch(UiChange::ActionApplied);
+        }
         UiCommand::Restart { new_seed } => {
             player.restart(new_seed.then(platform::random_seed));
             learn::start_playback(player);

@@ -187,7 +187,7 @@ fn NameForm(NameFormProps { player, run, close }: &NameFormProps) -> Html {
 
     html! {
         <form {onsubmit} {onkeydown}>
-            <input ref={field} type="text" aria-label={t!("runs-name")} maxlength={MAX_NAME_CHARS.to_string()} />
+            <input ref={field} type="text" data-unfinished="" aria-label={t!("runs-name")} maxlength={MAX_NAME_CHARS.to_string()} />
             <button type="submit" class="plain">{ t!("runs-save-name") }</button>
             { text_button("plain", "cancel-rename", t!("runs-cancel"), close.reform(drop)) }
             if *has_failed {

@@ -132,13 +132,13 @@ fn make_room(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     browser.run(&format!("{code}.focus()"))?;
     browser.type_text("//mine")?;
-    browser.wait_for("[data-command=show-runs]")?;
+    browser.wait_for("[data-action=show-saved-runs]")?;
     let is_saved = "return !!localStorage['raftworks-build-file']?.includes('//mine')";
     check("the code waits", browser.run(is_saved)? == false)?;
     let count = format!("return {RUNS}.length");
     check_eq("saved runs", browser.run(&count)?, 1.into())?;
 
-    browser.click("[data-command=show-runs]")?;
+    browser.click("[data-action=show-saved-runs]")?;
     browser.wait_for("[data-action=delete-listed-run]")?;
     browser.click("[data-action=delete-listed-run]")?;
     browser.wait("the code to be saved", is_saved).map(drop)
