@@ -18,10 +18,10 @@
 
   applyTheme();
   // The theme may be switched in another browser tab, or before Back returns to a cached page.
-  addEventListener("storage", ({ key }) => {
+  window.addEventListener("storage", ({ key }) => {
     if (key === THEME_KEY || key === null) applyTheme();
   });
-  addEventListener("pageshow", ({ persisted }) => {
+  window.addEventListener("pageshow", ({ persisted }) => {
     if (persisted) applyTheme();
   });
 })();

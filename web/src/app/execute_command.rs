@@ -55,6 +55,10 @@ pub(super) fn execute_command(
             learn::open(player, key);
             dispatcher.dispatch(UiChange::SwitchTab(player.tab()));
         }
+        UiCommand::ResumeScenario(key) => {
+            execute_command(player, state, dispatcher, UiCommand::OpenScenario(key));
+            learn::resume_chapter(player);
+        }
         UiCommand::NewCluster(servers) => {
             tabs::enter(player, Tab::Explore);
             player.open_new_cluster(servers);

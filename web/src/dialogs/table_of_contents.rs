@@ -12,7 +12,6 @@ use crate::components::UiContext;
 use crate::components::caption::with_identifiers;
 use crate::components::icons::{Icon, icon};
 use crate::progress;
-use crate::tabs::learn;
 
 /// Lists every built-in scenario as a button that opens it.
 #[component]
@@ -52,12 +51,7 @@ fn section(ui: &UiContext, category: ScenarioCategory) -> Html {
 }
 
 fn entry(ui: &UiContext, file: &'static ScenarioFile) -> Html {
-    let open = close_and_run(ui, UiCommand::OpenScenario(file.key));
-    let player = ui.player.clone();
-    let onclick = move |event| {
-        open.emit(event);
-        learn::resume_chapter(&player);
-    };
+    let onclick = close_and_run(ui, UiCommand::ResumeScenario(file.key));
     let current = (ui.player.scenario_key() == Some(file.key)).then_some("true");
     let is_finished = progress::is_finished(file.key);
 

@@ -64,12 +64,11 @@ fn buttons(world: &ScenarioWorld) -> Vec<FaultButton> {
 /// Returns the command of the button with this `key`, unless that is disabled.
 fn command_of(world: &ScenarioWorld, key: &str) -> Option<UiCommand> {
     let mut faults = common_faults(world).into_iter();
-    let actions = match faults.find(|fault| fault.key == key) {
-        Some(fault) => fault.actions,
-        None => {
-            let mut all = repairs(world).into_iter();
-            all.find(|repair| repair.key == key)?.actions
-        }
+    let actions = if let Some(fault) = faults.find(|fault| fault.key == key) {
+        fault.actions
+    } else {
+        let mut all = repairs(world).into_iter();
+        all.find(|repair| repair.key == key)?.actions
     };
     if actions.is_empty() || refusal(world, &actions).is_some() {
         return None;

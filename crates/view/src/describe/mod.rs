@@ -10,6 +10,7 @@
 //! - `words`: the few words on a message in flight, and on a server that decides something.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
 //! - `names`, `participants`: roles, messages, log entries, lanes, servers and clients.
+//! - `requests`: the stages of a client's request.
 //! - `properties`: what is checked.
 //! - `rules`: the Raft rules that can be disabled.
 //! - `sentence`, `phrases`: building blocks.
@@ -26,6 +27,7 @@ mod participants;
 mod phrases;
 mod planned_actions;
 mod properties;
+mod requests;
 mod rules;
 mod sentence;
 mod words;
@@ -38,7 +40,7 @@ pub(crate) use events::main_note;
 pub use events::{
     event_sentence, event_with_terms, initial_sentence, last_event_sentence, last_event_text,
 };
-pub(crate) use names::{MAX_QUOTED_CHARS, request};
+pub(crate) use names::request;
 pub use names::{
     NO_VALUE, axis_time, client_in, client_lane, command, configuration, delivery_name,
     is_steady_load, lane, message, message_name, outcome, payload, read_mode, read_of,
@@ -51,6 +53,7 @@ pub use planned_actions::{
     action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,
 };
 pub use properties::property_meaning;
+pub(crate) use requests::request_stage;
 pub use rules::{FaultText, RuleText, fault_text, rule_group, rule_text};
 pub use sentence::Sentence;
 pub use words::{

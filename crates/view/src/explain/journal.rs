@@ -5,11 +5,10 @@
 
 use raftworks_scenario::significant::{JournalLine, ScriptEnd};
 use raftworks_scenario::{JoinStage, RequestStage, Run, Scenario, SignificantEvent};
-use raftworks_sim::{Action, ClientId, CommandResult, Invocation, ServerId, StepDownReason, Time};
+use raftworks_sim::{Action, ServerId, StepDownReason, Time};
 
-use crate::describe::{self, MAX_QUOTED_CHARS, capitalize, is_reverse};
+use crate::describe::{self, capitalize, is_reverse};
 use crate::i18n;
-use crate::markup::shorten;
 use crate::setup::{has_scripted_action, is_new_cluster};
 use crate::{about_servers, t};
 
@@ -189,7 +188,7 @@ fn event_text(event: &SignificantEvent, is_two_way: bool, scenario: &Scenario) -
             request,
             stage,
             ..
-        } => request_text(*client, request, stage),
+        } => describe::request_stage(*client, request, stage),
         SignificantEvent::TransferTimedOut { leader, target } => {
             t!("journal-transfer-timed-out", leader, target)
         }
@@ -221,57 +220,4 @@ fn event_text(event: &SignificantEvent, is_two_way: bool, scenario: &Scenario) -
 
 fn does(server: ServerId, label: &str) -> String {
     format!("S{server} {label}")
-}
-
-/// Describes a stage of a request, as in "your write x = 4 succeeds".
-pub(crate) fn request_text(
-    client: ClientId,
-    invocation: &Invocation,
-    stage: &RequestStage,
-) -> String {
-    let operation = describe::request(invocation);
-    let request = match client {
-        ClientId::USER => t!("request-yours", request = operation),
-        ClientId(client) => t!("request-of-client", client, request = operation),
-    };
-
-    let is_command = matches!(invocation, Invocation::Command(_));
-    match stage {
-        RequestStage::Waiting if is_command => t!("request-waiting.write", request),
-        RequestStage::Waiting => t!("request-waiting", request),
-        RequestStage::Sent(server) => t!("request-sent", request, server),
-        RequestStage::NoQuorum(server) if is_command => {
-            t!("request-no-quorum.write", request, server)
-        }
-        RequestStage::NoQuorum(server) => t!("request-no-quorum", request, server),
-        RequestStage::Retried(server) => t!("request-retried", request, server),
-        RequestStage::Repeated(server) => t!("request-repeated", request, server),
-        RequestStage::NotLeader(server) => t!("request-not-leader", request, server),
-        RequestStage::Refused(server) => t!("request-refused", request, server),
-        RequestStage::Overwritten(server) => t!("request-overwritten", request, server),
-        RequestStage::Failed(server) => t!("request-failed", request, server),
-        RequestStage::Completed(result) => result_text(&request, result),
-        RequestStage::Stale(result) => t!("request-stale", result = result_text(&request, result)),
-        RequestStage::Abandoned if is_command => t!("request-abandoned.write", request),
-        RequestStage::Abandoned => t!("request-abandoned", request),
-        RequestStage::Lost => t!("request-lost", request),
-        RequestStage::AppliedUnacknowledged => t!("request-unacknowledged", request),
-        RequestStage::DuplicateSkipped => t!("request-skipped.duplicate", request),
-        RequestStage::Expired => t!("request-skipped", request),
-    }
-}
-
-fn result_text(request: &str, result: &CommandResult) -> String {
-    match result {
-        CommandResult::Done => t!("request-succeeded", request),
-        CommandResult::Value { value } => {
-            let value = shorten(
-                describe::value_or_nothing(value.as_deref()),
-                MAX_QUOTED_CHARS,
-            );
-            t!("request-value", request, value)
-        }
-        CommandResult::Mismatch { .. } => t!("request-mismatch", request),
-        CommandResult::Expired => t!("request-expired", request),
-    }
 }

@@ -9,7 +9,6 @@ use raftworks_sim::{
     Body, Client, ClientId, Command, Entry, Host, InFlightMessage, Invocation, Packet, ServerId,
 };
 
-use crate::explain::journal::request_text;
 use crate::markup::shorten;
 use crate::selection::Selection;
 use crate::{describe, t};
@@ -164,7 +163,7 @@ fn user_results(world: &ScenarioWorld, client: ClientId) -> Vec<InspectorField> 
         return vec![field(t!("inspector-completed.yours"), &0)];
     };
     let (request, stage) = &results.latest;
-    let latest = describe::capitalize(&request_text(client, request, stage));
+    let latest = describe::capitalize(&describe::request_stage(client, request, stage));
     vec![
         field(t!("inspector-completed.yours"), &results.completed),
         field(t!("inspector-last"), &latest),

@@ -50,7 +50,12 @@ return (async () => {
     const openMenu = () => click("[data-menu=title] > summary");
     const all = () => document.querySelector("[data-command=all-runs]");
     menu.push(await measure(openMenu, () => all()?.textContent.replace(/\D/g, "") === `${count}`));
-    list.push(await measure(() => all().click(), () => rows.length === count));
+    list.push(
+      await measure(
+        () => all().click(),
+        () => rows.length === count,
+      ),
+    );
     click("[data-action=close-dialog]");
     while (rows.length > 0) await nextPaint();
 

@@ -39,6 +39,8 @@ pub enum UiCommand {
     Ui(UiChange),
     /// Opens the built-in scenario with this key.
     OpenScenario(&'static str),
+    /// Like `OpenScenario`, but a chapter continues the course at the step that the user reached.
+    ResumeScenario(&'static str),
     /// Replaces Explore's run with a new cluster of this many servers.
     NewCluster(u64),
     /// Replaces Explore's run with a copy of the current tab's, up to the playhead and without its
