@@ -120,7 +120,9 @@ async fn a_click_outside_closes_share_only_while_no_gif_is_being_made() {
 #[wasm_bindgen_test]
 async fn an_animation_is_downloaded_although_share_has_made_way_for_the_captions() {
     let page = share().await;
-    page.eval("HTMLAnchorElement.prototype.click = function () { window.saved = this.download }");
+    page.eval(
+        "HTMLAnchorElement.prototype.click = function () { window.saved = this.download }; 0",
+    );
     let presses = [
         "[data-action=save-animated-svg]",
         "[data-command=open-captions]",

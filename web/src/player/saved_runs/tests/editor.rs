@@ -103,12 +103,7 @@ fn the_same_file_is_one_entry_until_the_user_has_changed_it() {
 
 #[test]
 fn an_earlier_version_never_overwrites_what_came_after_the_edit() {
-    let ways_back: [&dyn Fn(&BrowserTab, &(String, String)); 2] =
-        [&|tab, entry| tab.go_to(entry), &|tab, _| {
-            tab.player.seek_time(0);
-            tab.update(Playback::undo);
-        }];
-    for go_back in ways_back {
+    for uses_back in [true, false] {
         let tab = homework();
         let entry = tab.history_entry();
         tab.play_edited("servers 3", "servers 5");
@@ -116,7 +111,12 @@ fn an_earlier_version_never_overwrites_what_came_after_the_edit() {
         tab.act("crash 2");
         let later = tab.player.run_text();
 
-        go_back(&tab, &entry);
+        if uses_back {
+            tab.go_to(&entry);
+        } else {
+            tab.player.seek_time(0);
+            tab.update(Playback::undo);
+        }
         assert_eq!(tab.player.scenario_text(), TEXT);
         let tab = tab.reload();
         assert_eq!(saved_texts(&tab), std::slice::from_ref(&later));

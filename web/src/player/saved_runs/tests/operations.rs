@@ -88,8 +88,8 @@ fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]
             player.seek_time(player.playhead().time_us.saturating_sub(1_000 * ms));
         }
         Operation::StepBack => player.update(|playback| playback.step_by(-1)),
-        // In a challenge, the button plays toward a stop, which is no part of the run.
-        Operation::Toggle if player.is_challenge() => {}
+        // In a challenge, these play toward a stop, which is no part of the run.
+        Operation::Toggle | Operation::Replay if player.is_challenge() => {}
         Operation::Toggle if player.is_playing() => player.pause(),
         Operation::Toggle => player.play(),
         Operation::Undo => player.update(Playback::undo),
@@ -126,8 +126,6 @@ fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]
                 player.update(|playback| playback.edit_caption(edit));
             }
         }
-        // In a challenge, this plays toward a stop too.
-        Operation::Replay if player.is_challenge() => {}
         Operation::Replay => player.update(Playback::replay),
         Operation::Rename(index) => {
             if let Some(key) = saved_key(index) {
