@@ -154,7 +154,11 @@ async fn blocked_storage_is_reported_also_after_its_notice_is_closed() {
     page.advance(SECOND_MS).await;
     assert!(page.text(RUN_ALERT).contains("storage is full or blocked"));
 
+    let may_leave = "dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    assert_eq!(page.eval(may_leave), false);
+
     page.click_on("[data-action=dismiss]").await;
+    assert_eq!(page.eval(may_leave), true);
     assert!(all_runs(&page).await.is_empty());
     assert!(page.shows("Not saved") && page.has_control("Save file"));
 }

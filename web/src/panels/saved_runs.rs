@@ -1,6 +1,5 @@
 //! The latest saved runs in the title's menu, and the offer to continue the last one.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use raftworks_view::app::commands::UiCommand;
@@ -34,18 +33,23 @@ pub(crate) struct ListedRuns {
 impl ListedRuns {
     /// Returns the first `count` runs with their details, which differ among the runs of one name.
     pub(crate) fn rows(&self, count: usize) -> Vec<(&Header, String)> {
-        let mut twins: BTreeMap<(&str, String), usize> = BTreeMap::new();
-        let mut rows = Vec::new();
+        let mut numbered: Vec<(&Header, String, usize)> = Vec::new();
         for run in self.runs.iter().take(count) {
-            let mut details = details(run).unwrap_or_default();
-            let number = twins.entry((title(run), details.clone())).or_default();
-            *number += 1;
-            if *number > 1 {
-                details = t!("runs-twin", details, number = *number);
-            }
-            rows.push((&**run, details));
+            let details = details(run).unwrap_or_default();
+            let mut above = numbered.iter();
+            let twin =
+                above.rfind(|(other, text, _)| *text == details && title(other) == title(run));
+            let number = twin.map_or(1, |(.., number)| number + 1);
+            numbered.push((run, details, number));
         }
-        rows
+
+        let rows = numbered
+            .into_iter()
+            .map(|(run, details, number)| match number {
+                1 => (run, details),
+                _ => (run, t!("runs-twin", details, number)),
+            });
+        rows.collect()
     }
 }
 

@@ -53,14 +53,19 @@ impl Player {
         Ok(())
     }
 
-    /// Like [`Player::open_text`], for the editor's `text`, which began as the run on screen. If that
-    /// is saved and has nothing that the text lacks, it is edited in place.
-    pub fn open_edited_text(&self, text: &str) -> Result<(), ParseError> {
+    /// Like [`Player::open_text`], for the editor's `text`, which is the draft of the run on screen.
+    /// A new version of that run edits it in place.
+    pub fn play_draft(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
         if !self.is_new_version(text) {
+            // Without room for another run, the draft is the only stored copy of the text.
+            if self.save_text(text) {
+                self.set_draft(None);
+            }
             return self.open_text(text);
         }
 
+        self.set_draft(None);
         self.suspend_replay();
         self.update(|playback| {
             playback.replace_in_place(unplayed(scenario, ScenarioSource::Text(text.to_owned())));
@@ -73,7 +78,9 @@ impl Player {
         let document = self.read(Playback::document);
         // Moves in someone else's challenge are an attempt, which may be the best win.
         let is_attempt = self.is_challenge() && !document.work.is_own_text;
+        let draft = document.work.draft.as_ref();
         self.0.tabs.borrow().shows_explore()
+            && !draft.is_some_and(|draft| draft.is_from_file)
             && document.has_work_besides_draft()
             && document.work.tree.branches().count() == 1
             && !is_attempt

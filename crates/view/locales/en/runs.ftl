@@ -47,6 +47,7 @@ runs-removed = { $run } is no longer among your runs.
 runs-over-limit = { $run } is not saved, because your runs would take more than { $megabytes } MB. Delete other runs to make room.
 runs-no-storage = { $run } is not saved, because the browser’s storage is full or blocked. Delete other runs to make room.
 runs-damaged = { $run } cannot be opened. It is damaged, or a later version of Raftworks saved it.
+runs-draft-of = draft of “{ $title }”
 runs-draft-file = { $title } (draft)
 runs-share-file = Share it as a file instead. To open the file, drop it on the playground.
 runs-keep = Keep it

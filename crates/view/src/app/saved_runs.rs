@@ -5,6 +5,7 @@ use raftworks_sim::{Action, Time};
 
 use super::document::RunDocument;
 use super::history::actions_label;
+use crate::editor::file;
 use crate::markup::shorten;
 use crate::{i18n, t};
 
@@ -30,8 +31,13 @@ pub fn summary(document: &RunDocument, scenario: &Scenario) -> String {
         let text = shorten(&caption.text.replace('\n', " "), MAX_QUOTED_CHARS);
         parts.push(t!("runs-quoted", text));
     }
-    if document.work.draft.is_some() {
-        parts.push(t!("runs-draft").to_owned());
+    if let Some(draft) = &document.work.draft {
+        let title = file::title(&draft.edited);
+        parts.push(if title.is_empty() || title == document.work.title {
+            t!("runs-draft").to_owned()
+        } else {
+            t!("runs-draft-of", title = shorten(&title, MAX_QUOTED_CHARS))
+        });
     }
     parts.join(" · ")
 }

@@ -101,11 +101,6 @@ impl EditSession {
         self.edits.is_from_file = true;
     }
 
-    /// Returns whether the editor's text began as a file.
-    pub fn is_from_file(&self) -> bool {
-        self.edits.is_from_file
-    }
-
     /// Records that a file holds the editor's text.
     pub fn mark_saved(&mut self) {
         self.saved = Some(self.edits.edited.clone());

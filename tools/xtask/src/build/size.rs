@@ -19,7 +19,7 @@ use crate::process::{cargo, run};
 use crate::workspace::target;
 
 // Limits in bytes, after brotli compression. Each of the `ENTRY_POINTS` has one too.
-const FIRST_ANIMATION_LIMIT: usize = 26_000;
+const FIRST_ANIMATION_LIMIT: usize = 26_500;
 const ELEMENT_LIMIT: usize = 10_000;
 const EDITOR_LIMIT: usize = 160_000;
 const ENGINE_LIMIT: usize = 280_000;

@@ -10,7 +10,7 @@ mod state;
 
 use std::rc::Rc;
 
-use raftworks_scenario::{Scenario, format};
+use raftworks_scenario::format;
 use raftworks_view::editor::{EditorView, completions, editor, labels};
 use raftworks_view::t;
 use yew::prelude::*;
@@ -101,27 +101,14 @@ fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
     let player = props.player.clone();
     let close = props.close.clone();
 
-    Callback::from(move |()| {
-        let text = state.text();
-        // The draft belongs to the run that is about to be replaced, so it is cleared first.
-        let opened = Scenario::parse(&text).and_then(|_| {
-            player.set_draft(None);
-            if state.session.borrow().is_from_file() {
-                player.open_text(&text)
-            } else {
-                player.open_edited_text(&text)
-            }
-        });
-
-        match opened {
-            Ok(()) => {
-                player.autoplay();
-                close.emit(());
-            }
-            Err(error) => {
-                state.select_error(&error);
-                state.error_message.set(Some(error.to_string()));
-            }
+    Callback::from(move |()| match player.play_draft(&state.text()) {
+        Ok(()) => {
+            player.autoplay();
+            close.emit(());
+        }
+        Err(error) => {
+            state.select_error(&error);
+            state.error_message.set(Some(error.to_string()));
         }
     })
 }

@@ -1,6 +1,7 @@
 //! The editor's draft, which belongs to the run whose text it changes.
 
 use raftworks_view::app::document::RunDocument;
+use raftworks_view::app::history::HistoryStep;
 use raftworks_view::editor::draft::Edits;
 
 use super::saver::Saver;
@@ -19,7 +20,9 @@ impl Player {
         self.keep_runs_in_browser();
         self.save();
         let document = self.read(Playback::document);
-        if document.has_work() {
+        // A user who has asked for a new cluster would type over the draft of another.
+        let is_new_cluster = self.read(Playback::undo_step) == Some(HistoryStep::NewCluster);
+        if document.has_work() || is_new_cluster {
             return document.work.draft;
         }
 
@@ -40,6 +43,15 @@ impl Player {
     pub fn set_draft(&self, draft: Option<Edits>) {
         self.0.tabs.borrow_mut().current_mut().work.draft = draft;
         self.schedule_save();
+    }
+
+    /// Saves `text` as a run, which the run that then opens it continues. Returns `false` if there
+    /// is no room.
+    pub(in crate::player) fn save_text(&self, text: &str) -> bool {
+        let is_saved = self.with_keeper(|keeper| {
+            RunDocument::of_text(text).is_some_and(|document| try_save(&mut keeper.saver, document))
+        });
+        is_saved.unwrap_or(true)
     }
 
     /// Returns the draft of a saved run, if that is all it has, if it edits the scenario of `current`,
@@ -79,13 +91,17 @@ pub(super) fn import_released_draft(saver: &mut Saver) {
         return;
     };
 
-    let mut run = OpenRun::new(document, Entry::new());
-    saver.save_change(&mut run);
-    // Without room, the draft stays where it is until the next visit.
-    saver.alerts.remove(run.entry.id);
-    if run.entry.revision.is_some() {
+    if try_save(saver, document) {
         for key in RELEASED_KEYS {
             saver.store.storage.remove(key);
         }
     }
+}
+
+/// Saves the copy of a draft. A failure needs no alert, because the draft then stays where it is.
+fn try_save(saver: &mut Saver, document: RunDocument) -> bool {
+    let mut run = OpenRun::new(document, Entry::new());
+    saver.save_change(&mut run);
+    saver.alerts.remove(run.entry.id);
+    run.entry.revision.is_some()
 }

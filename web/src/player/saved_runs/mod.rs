@@ -45,7 +45,7 @@ use store::Store;
 pub use store::{MAX_MEGABYTES, NoRoom, RunList};
 
 use super::{Change, Origin, Playback, Player};
-use crate::platform::{self, Storage};
+use crate::platform::{self, Listener, Storage};
 
 /// The storages of a player that keeps its runs, and what it last wrote to them.
 pub(super) struct Keeper {
@@ -55,6 +55,8 @@ pub(super) struct Keeper {
     session_text: Option<String>,
     /// The address of the page that wrote the session, until this page has opened its own.
     previous_address: Option<String>,
+    /// Has the browser ask before the page is closed, while a notice says that work is not saved.
+    leaving_question: Option<Listener>,
 }
 
 impl Player {
@@ -99,6 +101,7 @@ impl Player {
             session,
             session_text,
             previous_address: Some(loaded.address),
+            leaving_question: None,
         }));
     }
 
@@ -143,6 +146,7 @@ impl Player {
         let before = active.shown_state();
         let result = f(active);
         let has_changed = active.shown_state() != before;
+        active.guard_unsaved_work();
 
         drop(keeper);
         if has_changed {
@@ -159,6 +163,14 @@ impl Keeper {
         let shown = alerts.shown();
         let shown = shown.map(|alert| (alert.loss, alert.run.header.key));
         (alerts.0.len(), shown)
+    }
+
+    fn guard_unsaved_work(&mut self) {
+        let mut alerts = self.saver.alerts.0.iter();
+        let is_at_risk = alerts.any(|alert| alert.waits_for_room() && !alert.is_dismissed);
+        if is_at_risk != self.leaving_question.is_some() {
+            self.leaving_question = is_at_risk.then(platform::confirm_leaving).flatten();
+        }
     }
 
     /// Saves the runs of one tab. The session gets its run in `current`, and the others in `rest`.

@@ -101,13 +101,25 @@ pub enum Motion {
 }
 
 impl RunDocument {
+    /// Returns the document of an unplayed run of the user's own `text`, if that is valid.
+    pub fn of_text(text: &str) -> Option<RunDocument> {
+        let mut document = RunDocument::unplayed(ScenarioSource::Text(text.to_owned()))?;
+        document.work.is_own_text = true;
+        Some(document)
+    }
+
     /// Returns the document of a run that has only a draft, which edits the scenario `original`.
     pub fn of_draft(draft: Edits) -> Option<RunDocument> {
-        let scenario = Scenario::parse(&draft.original).ok()?;
-        let mut work = Work::new(ScenarioSource::from_text(draft.original.clone()), &scenario);
-        work.draft = Some(draft);
+        let mut document =
+            RunDocument::unplayed(ScenarioSource::from_text(draft.original.clone()))?;
+        document.work.draft = Some(draft);
+        Some(document)
+    }
+
+    fn unplayed(source: ScenarioSource) -> Option<RunDocument> {
+        let scenario = Scenario::parse(source.text()).ok()?;
         Some(RunDocument {
-            work,
+            work: Work::new(source, &scenario),
             seed: scenario.seed,
             branch: BranchState::default(),
             bookmark: Bookmark::default(),

@@ -152,3 +152,18 @@ fn an_edit_does_not_overwrite_the_change_of_another_tab() {
     assert_eq!(texts.len(), 2);
     assert!(texts.contains(&first.player.run_text()) && texts.contains(&second.player.run_text()));
 }
+
+#[test]
+fn a_new_cluster_leaves_the_draft_of_an_earlier_one_alone() {
+    let tab = BrowserTab::new();
+    tab.edit("unfinished");
+    let tab = tab.restart();
+    tab.player.open_new_cluster(5);
+    assert_eq!(tab.draft(), None);
+
+    tab.play_edited("My cluster", "Other");
+    assert_eq!(
+        tab.saved(BrowserTab::draft),
+        [None, Some("unfinished".into())]
+    );
+}

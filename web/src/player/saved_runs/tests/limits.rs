@@ -121,3 +121,29 @@ fn a_damaged_session_costs_only_the_run_concerned() {
     assert_eq!(tab.alert().unwrap().0, Loss::Damaged);
     assert_eq!(tab.titles().len(), 2);
 }
+
+#[test]
+fn a_played_draft_stays_stored_until_its_run_is() {
+    let text = "title \"Other\"\nservers 7\n";
+    for has_own_text in [true, false] {
+        for has_room in [true, false] {
+            let tab = BrowserTab::new();
+            if has_own_text {
+                tab.write_scenario("First");
+            }
+            tab.edit(text);
+            let summary = &tab.player.saved_runs()[0].summary;
+            assert!(summary.ends_with("draft of “Other”"), "{summary}");
+            if !has_room {
+                tab.local.quota.set(tab.local.chars());
+            }
+            tab.player.play_draft(text).unwrap();
+
+            let saved = tab
+                .restart()
+                .saved(|tab| tab.draft().unwrap_or(tab.player.run_text()));
+            let copies = saved.iter().filter(|saved| *saved == text).count();
+            assert_eq!((copies, saved[0].as_str()), (1, text), "{saved:?}");
+        }
+    }
+}

@@ -142,8 +142,7 @@ impl BrowserTab {
     fn play_edited(&self, from: &str, to: &str) {
         let text = self.player.run_text().replace(from, to);
         self.edit(&text);
-        self.player.set_draft(None);
-        self.player.open_edited_text(&text).unwrap();
+        self.player.play_draft(&text).unwrap();
         self.player.save();
     }
 

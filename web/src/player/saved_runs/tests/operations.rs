@@ -118,8 +118,7 @@ fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]
         Operation::Edit(number) => tab.edit(&format!("servers {number} # \u{e9}\n\tnot valid&")),
         Operation::PlayEdited(number) => {
             let text = format!("# Version {number}\n{}", player.run_text());
-            player.set_draft(None);
-            player.open_edited_text(&text).unwrap();
+            player.play_draft(&text).unwrap();
         }
         Operation::Caption => {
             if let Ok(Some(edit)) = tab.form().save("A caption.") {
