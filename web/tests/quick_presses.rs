@@ -124,3 +124,19 @@ async fn share_follows_a_dropped_file_which_plays_once_it_closes() {
     page.press("Escape").await;
     assert_eq!(page.state()["playing"], true);
 }
+
+#[wasm_bindgen_test]
+async fn a_partition_has_the_server_that_was_chosen_just_before_and_happens_once() {
+    let page = paused_explore().await;
+    page.click("Partition").await;
+    page.click_server(1).await;
+    page.eval(
+        "const press = (selector) => document.querySelector(selector).dispatchEvent(new MouseEvent('click', { bubbles: true }));
+         ['[data-key=server-2]', '[data-command=cut-sides]', '[data-command=cut-sides]'].forEach(press)",
+    );
+    page.advance(200).await;
+
+    let link = page.api("link()").await.to_string();
+    assert_eq!(link.matches("partition").count(), 1, "{link}");
+    assert!(link.contains("partition+1+2"), "{link}");
+}

@@ -8,6 +8,7 @@ use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use super::StateStore;
+use crate::components::action_bar::partition;
 use crate::components::is_sandbox;
 use crate::platform;
 use crate::player::{Playback, Player, Position};
@@ -98,6 +99,13 @@ pub(super) fn execute_command(
                 dispatcher.dispatch(UiChange::SwitchTab(Tab::Build));
             }
             lazy_build::execute(player, command);
+        }
+        UiCommand::ApplyPartition => {
+            let side = state.partition_side.as_deref().unwrap_or_default();
+            if let Some(action) = player.with(|run, _| partition(run, side)) {
+                dispatcher.dispatch(UiChange::EndPartition);
+                execute_command(player, state, dispatcher, UiCommand::Act(vec![action]));
+            }
         }
         UiCommand::Write => {
             let button = player.with(|run, _| client_buttons(run.world()).remove(0));

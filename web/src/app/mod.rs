@@ -71,10 +71,12 @@ pub fn App(props: &AppProps) -> Html {
     );
     let run = {
         let player = props.player.clone();
-        let dispatcher = store.dispatcher();
         let state = Rc::clone(&store.0);
-        use_callback((state, *is_live), move |command: UiCommand, (state, _)| {
-            execute_command(&player, state, &dispatcher, command);
+        let store = store.clone();
+        use_callback((state, *is_live), move |command: UiCommand, _| {
+            // The handle also has the changes that have yet to be rendered.
+            let latest = Rc::clone(&store.0);
+            execute_command(&player, &latest, &store.dispatcher(), command);
         })
     };
 

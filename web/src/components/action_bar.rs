@@ -96,7 +96,7 @@ fn existing_servers(run: &Run, side: &[ServerId]) -> impl Iterator<Item = Server
 }
 
 /// Returns the action that separates `side` from the other servers, unless a side would be empty.
-fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
+pub fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
     let group: Vec<_> = existing_servers(run, side).map(Selector::Server).collect();
     let is_split = (1..run.world().hosts().len()).contains(&group.len());
     is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]], InFlightPolicy::Drop))
@@ -106,13 +106,11 @@ fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
 /// its sides is empty.
 pub fn apply_partition(ui: &UiContext) -> bool {
     let side = ui.state.partition_side.as_deref().unwrap_or_default();
-    let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
-        return false;
-    };
-
-    ui.run.emit(UiCommand::Ui(UiChange::EndPartition));
-    ui.run.emit(UiCommand::Act(vec![action]));
-    true
+    let is_complete = ui.player.with(|run, _| partition(run, side).is_some());
+    if is_complete {
+        ui.run.emit(UiCommand::ApplyPartition);
+    }
+    is_complete
 }
 
 #[derive(PartialEq)]

@@ -61,6 +61,8 @@ pub enum UiCommand {
     OpenDocs,
     /// Saves the site for use without a connection, or offers to remove that copy.
     UseOffline,
+    /// Cuts the servers that the user has chosen off from the others.
+    ApplyPartition,
     /// Presses the first client's Write button.
     Write,
     /// Closes the recording and returns to the user's own run.
