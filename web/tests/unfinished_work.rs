@@ -132,3 +132,15 @@ async fn an_animation_is_downloaded_although_share_has_made_way_for_the_captions
     page.advance_until(|| page.eval("window.saved ?? null") == "raft animated.svg")
         .await;
 }
+
+#[wasm_bindgen_test]
+async fn the_browser_asks_before_a_reload_discards_a_typed_caption() {
+    let page = between_captions().await;
+    let may_leave = || page.eval("dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+    assert_eq!(may_leave(), true);
+
+    page.type_text("Mine").await;
+    assert_eq!(may_leave(), false);
+    page.click_on("[data-action=save-caption]").await;
+    assert_eq!(may_leave(), true);
+}

@@ -11,7 +11,7 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use crate::components::{button, use_player};
-use crate::platform::is_composing;
+use crate::platform::{self, is_composing};
 use crate::player::{Playback, Player};
 
 /// Properties of [`CaptionDialog`].
@@ -31,6 +31,12 @@ pub(super) fn CaptionDialog(props: &CaptionDialogProps) -> Html {
     use_effect_with(run_id, {
         let editor = Rc::clone(&editor);
         move |_| editor.show_playhead()
+    });
+
+    // Unlike the editor's draft, typed text is not stored.
+    use_effect_with(editor.has_typed_text(), |has_typed_text| {
+        let question = has_typed_text.then(platform::confirm_leaving);
+        move || drop(question)
     });
 
     let save = handler(&editor, |editor, ()| editor.save());
@@ -71,7 +77,7 @@ pub(super) fn CaptionDialog(props: &CaptionDialogProps) -> Html {
     }
 }
 
-/// The state of the dialog, which each press reads anew.
+/// The state of the dialog, which each press reads again.
 struct CaptionEditor {
     player: Player,
     close: Callback<()>,

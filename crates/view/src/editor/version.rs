@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 
 use raftworks_scenario::{Directive, Scenario, Schedule, lines};
 
+use super::file::title;
+
 /// Returns whether `edited` has the title of `stored`, at least half of its lines, and all of its
 /// saved actions and captions.
 ///
@@ -20,13 +22,18 @@ pub fn is_new_version(stored: &str, edited: &str) -> bool {
     let (Ok(old), Ok(new)) = (Scenario::parse(stored), Scenario::parse(edited)) else {
         return false;
     };
-    old.title == new.title
-        && keeps_half_of_the_lines(stored, edited)
+    is_same_work(stored, edited)
         && is_subsequence(saved_actions(&old), saved_actions(&new))
         && is_subsequence(old.captions.iter(), new.captions.iter())
 }
 
-fn keeps_half_of_the_lines(stored: &str, edited: &str) -> bool {
+/// Returns whether `edited` has the title of `stored`, and at least half of its lines. Either text
+/// may have errors.
+pub fn is_same_work(stored: &str, edited: &str) -> bool {
+    if title(stored) != title(edited) {
+        return false;
+    }
+
     let mut edited_lines = BTreeSet::new();
     edited_lines.extend(nonblank_lines(edited));
     let kept = nonblank_lines(stored).filter(|line| edited_lines.contains(line));

@@ -14,7 +14,7 @@ use super::Playback;
 pub struct Prompts {
     /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
     pub is_interactive: bool,
-    /// Whether a scenario's description stands beside the run as its story, as in "Break it".
+    /// Whether a scenario's description appears beside the run as its story, as in "Break it".
     pub shows_description: bool,
     /// Whether the user has declined an invitation. The scenario then performs invited actions
     /// itself, until the next caption or seek clears the flag.

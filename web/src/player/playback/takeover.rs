@@ -47,7 +47,7 @@ impl Playback {
             return false;
         }
 
-        // An example's story goes on after the last step of its script.
+        // An example's story continues after the last step of its script.
         if self.is_example() {
             return !self.is_taken_over();
         }

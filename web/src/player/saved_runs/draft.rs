@@ -1,9 +1,10 @@
 //! The editor's draft, which belongs to the run whose text it changes.
 
 use raftworks_view::app::document::RunDocument;
-use raftworks_view::app::history::HistoryStep;
 use raftworks_view::editor::draft::Edits;
+use raftworks_view::editor::version::is_same_work;
 
+use super::entry::Role;
 use super::saver::Saver;
 use super::{Entry, Header, OpenRun};
 use crate::player::{Playback, Player};
@@ -20,9 +21,7 @@ impl Player {
         self.keep_runs_in_browser();
         self.save();
         let document = self.read(Playback::document);
-        // A user who has asked for a new cluster would type over the draft of another.
-        let is_new_cluster = self.read(Playback::undo_step) == Some(HistoryStep::NewCluster);
-        if document.has_work() || is_new_cluster {
+        if document.has_work() {
             return document.work.draft;
         }
 
@@ -39,8 +38,15 @@ impl Player {
         Some(draft)
     }
 
-    /// Sets or removes the draft of the current run.
+    /// Sets or removes the draft of the current run. If other work replaces a draft that was saved
+    /// by itself on an earlier visit, that one stays among the saved runs.
     pub fn set_draft(&self, draft: Option<Edits>) {
+        if let Some(new) = &draft
+            && let Some(old) = self.read(draft_of_earlier_visit)
+            && !is_same_work(&old.edited, &new.edited)
+        {
+            self.0.tabs.borrow_mut().current_mut().entry.detach();
+        }
         self.0.tabs.borrow_mut().current_mut().work.draft = draft;
         self.schedule_save();
     }
@@ -74,6 +80,18 @@ impl Player {
         }
         document.work.draft
     }
+}
+
+/// Returns the draft of a saved run that has nothing else, and that this tab has only read.
+fn draft_of_earlier_visit(playback: &Playback) -> Option<Edits> {
+    if playback.entry.revision.is_none() || playback.entry.role != Role::Reader {
+        return None;
+    }
+    let document = playback.document();
+    if document.has_work_besides_draft() {
+        return None;
+    }
+    document.work.draft
 }
 
 /// Turns the draft of release 0.1.0 into a saved run.

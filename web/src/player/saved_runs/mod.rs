@@ -129,7 +129,7 @@ impl Player {
         });
     }
 
-    /// Writes the runs that found no room before the user left them for good.
+    /// Writes the runs that found no room and to which Undo no longer returns.
     fn save_abandoned_runs(&self, saver: &mut Saver) {
         let tabs = self.0.tabs.borrow();
         for alert in saver.alerts.0.clone() {

@@ -154,16 +154,21 @@ fn an_edit_does_not_overwrite_the_change_of_another_tab() {
 }
 
 #[test]
-fn a_new_cluster_leaves_the_draft_of_an_earlier_one_alone() {
-    let tab = BrowserTab::new();
-    tab.edit("unfinished");
-    let tab = tab.restart();
-    tab.player.open_new_cluster(5);
-    assert_eq!(tab.draft(), None);
+fn other_work_leaves_the_draft_of_an_earlier_visit_alone() {
+    let draft = "title \"Unfinished\"\nservers 3\nat 1s\n";
+    let finished = draft.replace("at 1s", "at 1s heal");
+    let renamed = finished.replace("Unfinished", "Other");
+    for (text, is_other) in [(&*finished, false), (&renamed, true), ("seed 9", true)] {
+        let tab = BrowserTab::new();
+        tab.edit(draft);
+        let tab = tab.restart();
+        assert_eq!(tab.draft().unwrap(), draft);
 
-    tab.play_edited("My cluster", "Other");
-    assert_eq!(
-        tab.saved(BrowserTab::draft),
-        [None, Some("unfinished".into())]
-    );
+        tab.edit(text);
+        tab.player.play_draft(text).unwrap();
+        let saved = tab
+            .restart()
+            .saved(|tab| tab.draft().unwrap_or(tab.player.run_text()));
+        assert_eq!(saved, [text, draft][..=usize::from(is_other)]);
+    }
 }

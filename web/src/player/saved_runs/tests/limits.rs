@@ -1,4 +1,4 @@
-//! What is stored stays when a limit is reached or the storage fails, and the user is told.
+//! The stored runs stay when a limit is reached or the storage fails, and the user is told.
 
 use super::BrowserTab;
 use crate::platform::Storage;
