@@ -1,6 +1,6 @@
 //! Properties of any sequence of operations: a reload changes nothing, and no run is lost.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -206,6 +206,7 @@ fn is_attempt(tab: &BrowserTab) -> bool {
 fn changed_runs(tab: &BrowserTab, operations: &[Operation]) -> BTreeSet<String> {
     let mut history = vec![tab.history_entry()];
     let mut changed = BTreeSet::new();
+    let mut last_seen = BTreeMap::new();
     let id = || tab.player.read(|playback| playback.entry.id);
     let undo_step = || tab.player.read(Playback::undo_step);
 
@@ -215,6 +216,16 @@ fn changed_runs(tab: &BrowserTab, operations: &[Operation]) -> BTreeSet<String> 
         let had_draft = tab.player.read(|playback| playback.work.draft.is_some());
         perform(tab, operation, &history);
         history.push(tab.history_entry());
+
+        // Back can return to another run, and redo its actions in the same step.
+        last_seen.insert(id_before, work_before.clone());
+        if matches!(operation, Operation::Back(_))
+            && last_seen
+                .get(&id())
+                .is_some_and(|seen| changed.remove(seen))
+        {
+            changed.insert(work(tab));
+        }
 
         let is_same_run = id() == id_before;
         let is_edit_in_place = match operation {
