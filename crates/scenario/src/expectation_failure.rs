@@ -41,6 +41,8 @@ pub enum ActualState {
     Joining(ServerId),
     /// The logs agreed, but a step's request from this client was still pending.
     PendingRequest(ClientId),
+    /// The state after this load client had overwritten the expected value.
+    Overwritten(Box<ActualState>, ClientId),
 }
 
 /// The part of a server's actual state that is relevant to a failed expectation.
@@ -114,6 +116,12 @@ impl fmt::Display for ActualState {
             ActualState::PendingRequest(client) => {
                 write!(f, "a request of client {} is still pending", client.0)
             }
+            ActualState::Overwritten(state, client) => write!(
+                f,
+                "{state}; the load of client {} overwrote the value, so use a key of its own, \
+                 such as \u{201c}probe\u{201d}",
+                client.0
+            ),
         }
     }
 }

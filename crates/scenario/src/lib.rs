@@ -13,7 +13,8 @@
 //! - `lines`, `lexer`, `keywords` and `syntax`: lines, tokens, keyword tables, and the parser and printer.
 //! - `validate` and `impossible_log`: checks across lines.
 //! - `error`, `expected_input` and `mistake`: parse errors and their causes.
-//! - `warning`: valid text that is probably a slip.
+//! - `warning` and `flaw`: valid text that is probably a slip, or cannot test what it says.
+//! - `header`: the comment that marks a saved failure.
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `trigger`, `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
@@ -46,7 +47,9 @@ mod error;
 mod expectation_checker;
 mod expectation_failure;
 mod expected_input;
+mod flaw;
 mod format;
+mod header;
 mod impossible_log;
 mod keywords;
 mod lexer;
@@ -72,6 +75,7 @@ pub use expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
+pub use flaw::{Flaw, MisleadingList, flaws};
 pub use format::{format, respell};
 pub use impossible_log::ImpossibleLog;
 pub use keywords::CLIENT_CLAUSES;

@@ -5,12 +5,24 @@ use raftworks_core::ServerId;
 use raftworks_sim::notation::NOTHING;
 use raftworks_sim::{Client, Host, ResponseBody};
 
+use super::overwrite::overwriter;
 use crate::expectation_failure::{ActualServerState, ActualState, ConfigurationStatus};
-use crate::scenario_world::conditions::{leader_host, log_terms};
+use crate::scenario_world::conditions::{evaluate, leader_host, log_terms};
 use crate::{Condition, ScenarioWorld};
 
 /// Captures the part of the cluster state that is relevant to a failed `condition`.
 pub(super) fn capture(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
+    let state = relevant_state(condition, world, count);
+    if let Condition::Value { key, value, .. } | Condition::Response { key, value } = condition
+        && !evaluate(condition, world)
+        && let Some(client) = overwriter(world, key, value)
+    {
+        return ActualState::Overwritten(Box::new(state), client);
+    }
+    state
+}
+
+fn relevant_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
     let per_server = |state_of: &dyn Fn(&Host) -> ActualServerState| {
         ActualState::Servers(server_states(world, state_of))
     };

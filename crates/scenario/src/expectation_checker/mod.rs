@@ -23,6 +23,7 @@
 
 mod actual_state;
 mod convergence;
+mod overwrite;
 
 use std::cmp::Ordering;
 use std::sync::Arc;

@@ -237,6 +237,11 @@ impl ScenarioWorld {
         self.script.scheduler.upcoming(self.now())
     }
 
+    /// Returns the lines of the pending steps that `take-over` has canceled.
+    pub fn canceled_lines(&self) -> &[u32] {
+        self.script.scheduler.canceled_lines()
+    }
+
     /// Returns the upcoming steps, except the next turns of those that repeat.
     pub fn unreached_steps(&self) -> Vec<UpcomingStep> {
         let mut steps = self.upcoming_steps();

@@ -17,6 +17,13 @@ pub struct Expectation {
     pub timing: TimeConstraint,
 }
 
+impl Expectation {
+    /// Returns whether the condition is `leader`, without a selector.
+    pub fn is_for_any_leader(&self) -> bool {
+        self.condition == Condition::Leader(Selector::All)
+    }
+}
+
 /// The time constraint of an expectation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TimeConstraint {

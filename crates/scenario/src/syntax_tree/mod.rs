@@ -46,6 +46,9 @@ pub struct Scenario {
     pub captions: Vec<RunCaption>,
     /// The assertions to check during the run.
     pub expectations: Vec<Expectation>,
+    /// Whether a tool wrote the scenario, as the shrinker's header says. Its lines then make no
+    /// claims of the user, and need not take effect.
+    pub is_generated: bool,
     /// The implementation that the servers run, or `None` for the core. It is not part of the
     /// scenario's text.
     pub implementation: Option<External>,
@@ -109,6 +112,7 @@ impl Default for Scenario {
             steps: Vec::new(),
             captions: Vec::new(),
             expectations: Vec::new(),
+            is_generated: false,
             implementation: None,
         }
     }

@@ -596,6 +596,7 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                     steps: naming_steps().chain(steps).collect(),
                     captions: Vec::new(),
                     expectations,
+                    is_generated: false,
                     implementation: None,
                 }
             },

@@ -21,6 +21,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 pub(crate) use requests::ClientDriver;
 pub(crate) use routing::Route;
+pub use setup::LOAD_KEY;
 pub(crate) use setup::{create_clients, load_client, manual_client};
 
 use crate::chunked_vec::ChunkedVec;

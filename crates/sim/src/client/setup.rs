@@ -21,7 +21,7 @@ const MAX_PENDING_LOAD: u32 = 8;
 
 /// The key that the steady load writes. It is a key of its own, so that the user reads back what
 /// they wrote.
-const LOAD_KEY: &str = "load";
+pub const LOAD_KEY: &str = "load";
 
 /// Creates the user's client, followed by the scenario's automatic clients.
 pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<Client> {

@@ -1,5 +1,6 @@
 //! Makes the random choices of a client's workload: the next operation, its key and its value.
 
+use crate::kv::ClientId;
 use crate::rng::{KeyedRng, MILLION, Purpose};
 use crate::settings::{ClientSettings, KeyDistribution};
 
@@ -130,6 +131,30 @@ pub(crate) fn unique_value(client: u32, sequence: u64) -> String {
     value
 }
 
+impl ClientSettings {
+    /// Returns whether a client with these settings can write `key`.
+    pub fn writes_key(&self, key: &str) -> bool {
+        let numbered = || key.strip_prefix('k')?.parse::<usize>().ok()?.checked_sub(1);
+        let key_index = KEYS.iter().position(|&name| name == key).or_else(numbered);
+        let is_own = |key_index: u64| key_index < self.keys && key_name(key_index) == key;
+        self.reads_ppm < MILLION && key_index.is_some_and(|key_index| is_own(key_index as u64))
+    }
+}
+
+impl ClientId {
+    /// Returns the client whose generated requests can write `value`, if there is one.
+    pub fn that_generates(value: &str) -> Option<ClientId> {
+        let suffix = value.trim_start_matches(|digit: char| digit.is_ascii_digit());
+        let sequence = value[..value.len() - suffix.len()].parse().ok()?;
+        let client = match suffix.as_bytes() {
+            [] => 1,
+            [letter @ b'b'..=b'z'] => u32::from(letter - b'a') + 1,
+            _ => suffix.strip_prefix('c')?.parse().ok()?,
+        };
+        (sequence > 0 && unique_value(client, sequence) == value).then_some(ClientId(client))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -210,6 +235,13 @@ mod tests {
         assert_eq!(values.len(), 100);
         assert_eq!(unique_value(1, 7), "7");
         assert_eq!(unique_value(2, 7), "7b");
+        for client in 1..=100 {
+            let value = unique_value(client, 70);
+            assert_eq!(ClientId::that_generates(&value), Some(ClientId(client)));
+        }
+        for value in ["", "0", "07", "7a", "7c0", "7c2", "1.1", "seven"] {
+            assert_eq!(ClientId::that_generates(value), None, "{value}");
+        }
         assert_eq!(key_name(0), "x");
         assert_eq!(key_name(3), "k4");
     }

@@ -11,6 +11,9 @@ use raftworks_core::{HardState, ServerId, Term};
 
 use super::ClusterSettings;
 
+/// The key that the entries of initial logs write.
+pub const INITIAL_KEY: &str = "x";
+
 /// The log that a server has on disk at time zero.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InitialLog {

@@ -20,7 +20,7 @@ mod rule;
 mod server;
 
 pub use client::{ClientSettings, KeyDistribution, MAX_KEYS};
-pub use initial_log::InitialLog;
+pub use initial_log::{INITIAL_KEY, InitialLog};
 pub use limit::{LIMITS, ResourceLimit};
 pub use link::{LinkChange, LinkSettings};
 pub use protection::{PROTECTIONS, Protection};

@@ -75,7 +75,12 @@ impl Disk {
             disk.log.push(Entry {
                 index: Index(index),
                 term,
-                payload: Payload::Command(Command::new(ClientId::USER, 0, "x", &value)),
+                payload: Payload::Command(Command::new(
+                    ClientId::USER,
+                    0,
+                    crate::settings::INITIAL_KEY,
+                    &value,
+                )),
             });
         }
         disk
