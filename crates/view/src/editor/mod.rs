@@ -7,17 +7,21 @@
 //! - `file`: the name of a saved file.
 //! - `labels`: status messages and help text.
 //! - `version`: whether an edited text is a new version of its run, or another piece of work.
-//! - `take_over`: the warning about steps that will not run.
+//! - `take_over` and `unreached`: the warnings about steps that will not run, from their `timing`.
 
 pub mod draft;
 pub mod file;
 pub mod labels;
 mod take_over;
+mod timing;
+mod unreached;
 pub mod version;
 
 use std::ops::Range;
 
-use raftworks_scenario::{Completion, ParseError, Scenario, complete, warnings};
+use raftworks_scenario::{Completion, ParseError, Scenario, complete, flaws, warnings};
+
+use crate::t;
 
 const MAX_COMPLETIONS: usize = 24;
 
@@ -109,7 +113,34 @@ fn warnings_about(text: &str, scenario: &Scenario) -> Vec<EditorWarning> {
         column: slip.column,
         text: slip.to_string(),
     });
-    slips.chain(take_over::warning(scenario)).collect()
+    let mut all: Vec<EditorWarning> = slips.chain(take_over::warning(scenario)).collect();
+    if scenario.is_generated {
+        return all;
+    }
+
+    let lines: Vec<&str> = raftworks_scenario::lines(text).collect();
+    for flaw in flaws(scenario, &[]) {
+        all.push(EditorWarning {
+            line: flaw.line,
+            column: column_of(&flaw.word, lines[flaw.line as usize - 1]),
+            text: t!("editor-flaw", line = flaw.line, reason = flaw.reason),
+        });
+    }
+    all.extend(unreached::warnings(scenario));
+    all
+}
+
+/// Returns the column of the first token of `line` that is `word`, or else 1.
+fn column_of(word: &str, line: &str) -> u32 {
+    let mut previous = ' ';
+    for ((offset, letter), column) in line.char_indices().zip(1..) {
+        let rest = &line[offset..];
+        if previous.is_whitespace() && rest[..token_len(rest)].eq_ignore_ascii_case(word) {
+            return column;
+        }
+        previous = letter;
+    }
+    1
 }
 
 /// Splits `line` around the token at the 1-based `column`, if there is one to mark.

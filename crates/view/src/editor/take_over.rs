@@ -10,10 +10,11 @@
 //! Only the run can tell whether a trigger fires in time. So a step counts only if the earliest
 //! time at which it could run is too late, and the history reports the others.
 
-use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, Time};
 
 use super::EditorWarning;
+use super::timing::timings;
 use crate::{i18n, t};
 
 /// Returns a warning at the first line that is certain to be canceled, if there is one.
@@ -49,64 +50,6 @@ pub(super) fn warning(scenario: &Scenario) -> Option<EditorWarning> {
         column: 1,
         text,
     })
-}
-
-/// The time at which a step first runs, as far as the text tells.
-#[derive(Clone, Copy)]
-struct Timing {
-    earliest: Time,
-    /// Whether the step cannot run later either.
-    is_exact: bool,
-}
-
-impl Timing {
-    const START: Timing = Timing {
-        earliest: Time(0),
-        is_exact: true,
-    };
-
-    /// Returns the earliest time at which `step` can run for the last time.
-    fn last_turn(self, step: &ScenarioStep, until: Time) -> Time {
-        match step.when {
-            Schedule::Every { every_us, .. } if self.is_exact => {
-                let remaining_us = until.0.saturating_sub(self.earliest.0);
-                let repetitions = remaining_us / every_us.max(1);
-                self.earliest.after_us(repetitions * every_us)
-            }
-            _ => self.earliest,
-        }
-    }
-}
-
-fn timings(scenario: &Scenario) -> Vec<Timing> {
-    let mut timings: Vec<Timing> = Vec::new();
-    for step in &scenario.steps {
-        let armed = match timings.last() {
-            Some(&previous) if step.then => previous,
-            _ => Timing::START,
-        };
-        let inexact = Timing {
-            is_exact: false,
-            ..armed
-        };
-
-        timings.push(match step.when {
-            // The user can accept an invitation before it is due.
-            _ if matches!(step.directive, Directive::Invite(_)) => inexact,
-            Schedule::On(_) => inexact,
-            Schedule::At(time)
-            | Schedule::Saved { time, .. }
-            | Schedule::Every { from: time, .. } => Timing {
-                earliest: armed.earliest.max(time).after_us(step.delay_us),
-                ..armed
-            },
-            Schedule::Now => Timing {
-                earliest: armed.earliest.after_us(step.delay_us),
-                ..armed
-            },
-        });
-    }
-    timings
 }
 
 #[cfg(test)]
