@@ -1,5 +1,6 @@
 //! All CLI integration tests, built as one binary so that shared code is compiled once.
 
+mod account;
 mod captions;
 mod common;
 mod document;

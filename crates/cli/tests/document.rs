@@ -19,6 +19,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/first-run.md",
     "docs/scenarios.md",
     "docs/write-a-scenario.md",
+    "docs/read-a-result.md",
     "README.md",
 ];
 

@@ -2,10 +2,8 @@
 //! of them can make a search pass.
 
 use std::fs;
-use std::process::Output;
 
-use serde_json::Value;
-
+use crate::common::servers::{Servers, last_line, parse};
 use crate::common::{
     assert_stdout_contains, file, json, raftworks, stdout, temp_path, unused_path, words,
 };
@@ -20,70 +18,6 @@ const RACING_CRASH: &str = "servers 3\nuntil 3s\nat 200ms crash leader\nat 1s wr
     expect x=1 on majority by 3s\n";
 /// The first turn finds no leader.
 const REPEATED_CRASH: &str = "servers 3\nuntil 1500ms\nat 1ms every 1s crash leader\n";
-
-/// The implementation that the servers run, as the end of a command line.
-struct Servers(Vec<String>);
-
-impl Servers {
-    const CORE: Servers = Servers(Vec::new());
-
-    fn command(&self, arguments: &[&str]) -> Output {
-        let program: Vec<&str> = self.0.iter().map(String::as_str).collect();
-        raftworks(&[arguments, &program].concat())
-    }
-
-    /// Returns the text and the JSON of a run of `scenario`.
-    fn run(&self, scenario: &str) -> (String, Value) {
-        let path = file("a.raft", scenario.as_bytes());
-        let text = self.command(&["run", &path]);
-        let json = self.command(&["run", &path, "--json"]);
-        assert_eq!(text.status, json.status);
-        (stdout(&text), parse(&json))
-    }
-
-    /// Searches seeds `0..seeds` at once, in parts that are merged, and with `--resume`. Returns
-    /// the last line and the JSON on which all of them agree.
-    fn search(&self, scenario: &str, seeds: u64, options: &str) -> (String, Value) {
-        let path = file("a.raft", scenario.as_bytes());
-        let [first, rest] = ["first.jsonl", "rest.jsonl"].map(unused_path);
-        let fuzz = |more: &str, results: &str| {
-            let command = ["fuzz", &path, "--json-lines", results];
-            self.command(&[&command[..], &words(options), &words(more)].concat())
-        };
-
-        let whole = fuzz(&format!("--seeds 0..{seeds}"), &first);
-        let line = last_line(&stdout(&whole)).to_owned();
-        assert_eq!(whole.status.success(), line.starts_with("PASSED"), "{line}");
-        let summary = json(&["merge", &first, "--json"]);
-        let verdict = summary["verdict"].as_str().unwrap().to_uppercase();
-        let reason = summary["summary"].as_str().unwrap();
-        assert_eq!(format!("{verdict}: {reason}"), line);
-
-        fuzz("--seeds 0..1", &unused_path("first.jsonl"));
-        fuzz(&format!("--seeds 1..{seeds} --chunk 2"), &rest);
-        assert_eq!(json(&["merge", &rest, &first, "--json"]), summary);
-
-        let merged = raftworks(&["merge", &first, &rest]);
-        let resumed = fuzz(&format!("--seeds 0..{seeds} --resume"), &rest);
-        for output in [merged, resumed] {
-            assert_eq!(last_line(&stdout(&output)), line);
-            assert_eq!(output.status, whole.status);
-        }
-
-        let mut again = parse(&fuzz(&format!("--seeds 0..{seeds} --resume --json"), &rest));
-        again.as_object_mut().unwrap().remove("implementation");
-        assert_eq!(again, summary);
-        (line, summary)
-    }
-}
-
-fn parse(output: &Output) -> Value {
-    serde_json::from_slice(&output.stdout).expect("JSON")
-}
-
-fn last_line(text: &str) -> &str {
-    text.lines().last().unwrap_or_default()
-}
 
 #[test]
 fn merge_is_inconclusive_if_seeds_are_missing_between_its_parts() {
@@ -179,17 +113,18 @@ fn assert_run_counts_skipped_faults(servers: &Servers) {
         (
             EARLY_CRASH,
             1,
-            "PASSED: no violations; 1 fault skipped (no matching server)",
+            "INCONCLUSIVE: the fault on line 3 never took effect; 1 fault skipped (no matching server)",
         ),
         (
             &repaired,
             2,
-            "PASSED: no violations; 2 faults skipped (no matching server)",
+            "INCONCLUSIVE: the faults on lines 3 and 4 never took effect; 2 faults skipped (no \
+             matching server); the step on line 5 never took effect",
         ),
         (
             "servers 3\nuntil 1s\nat 1ms restart down\n",
             0,
-            "PASSED: no violations",
+            "PASSED: no violations; the step on line 3 never took effect",
         ),
     ] {
         let (text, json) = servers.run(scenario);
@@ -199,7 +134,7 @@ fn assert_run_counts_skipped_faults(servers: &Servers) {
 }
 
 #[test]
-fn run_counts_skipped_faults_and_keeps_its_verdict() {
+fn run_counts_skipped_faults() {
     assert_run_counts_skipped_faults(&Servers::CORE);
 
     let (text, _) = Servers::CORE.run(&format!("{EARLY_CRASH}expect term 9 by 1s\n"));
@@ -238,7 +173,7 @@ fn assert_each_fault_must_take_effect(servers: &Servers) {
         ),
         (
             format!("{EARLY_CRASH}then isolate leader\nthen pause leader\n"),
-            never(9, "faults on line 3 and 2 more lines"),
+            never(9, "faults on lines 3, 4 and 5"),
         ),
     ] {
         assert_eq!(servers.search(&scenario, 3, "").0, expected, "{scenario}");

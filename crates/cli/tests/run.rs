@@ -85,7 +85,7 @@ fn reports_skipped_and_untriggered_steps() {
         "\nINCONCLUSIVE: ",
         "a step of the scenario was never reached",
         "skipped at 1.000 s, line 5: add voter 4\n    reason: S4 must first catch up as a learner",
-        "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
+        "skipped at 2.500 s, line 9: crash 3\n    reason: the action would change nothing\n",
         "\nline 6 never triggered\n",
         "\nline 10 never triggered\n",
     ];

@@ -143,7 +143,11 @@ fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked(
     let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines"];
 
     for (property, code, verdict) in [
-        ("election-safety", 0, "PASSED: 2 seeds, no failures"),
+        (
+            "election-safety",
+            0,
+            "PASSED: 2 seeds, no failures; the step on line 3 never took effect",
+        ),
         (
             "liveness",
             1,

@@ -16,6 +16,6 @@ mod verdict;
 
 pub use swarm::SwarmProfile;
 pub use verdict::{
-    FaultStep, FaultSteps, InconclusiveReason, Verdict, VerdictCounts, is_waived,
-    must_check_recovery,
+    Account, AccountMonitor, InconclusiveReason, Scope, UntestedLine, Verdict, VerdictCounts,
+    is_waived, must_check_recovery,
 };

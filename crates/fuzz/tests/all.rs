@@ -1,6 +1,6 @@
 //! Integration tests, built as one binary so that they link once.
 
-mod fault_steps;
+mod account;
 mod fingerprint;
 mod rules;
 mod shrink;

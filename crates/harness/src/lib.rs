@@ -54,8 +54,8 @@ pub use raftworks_sim::external::{
 pub use report::{Failure, FailureCount, Report, Unchecked, Warning, Wording};
 #[doc(hidden)]
 pub use shell::shell_quote;
+pub use tally::{FailingRuns, Gaps, InconclusiveRun, SeedQuota, Tally};
 #[doc(hidden)]
-pub use tally::skipped_faults_text;
-pub use tally::{FailingRuns, FaultTotals, Gaps, InconclusiveRun, SeedQuota, Tally};
+pub use tally::{skipped_faults_text, untested_lines_text};
 pub use trial::{SeedResult, Trial};
 pub use watchdog::{Hang, watch};

@@ -1,7 +1,7 @@
 //! Tests that a report names skipped faults and waived liveness, and that they cannot make a search
 //! pass.
 
-use raftworks_harness::{Capabilities, FaultTotals, Harness, Report, ShrinkTarget, Verdict};
+use raftworks_harness::{Capabilities, Harness, Report, ShrinkTarget, Verdict};
 
 use crate::fixtures::{Textbook, harness_for, scenario};
 
@@ -27,11 +27,25 @@ fn search(harness: &Harness, text: &str) -> Report {
 }
 
 #[test]
-fn a_single_run_keeps_its_verdict_and_names_what_it_left_out() {
+fn a_single_run_names_what_it_left_out() {
     for (text, line) in [
         (
             EARLY_CRASH,
-            "PASSED: no failures; 1 fault skipped (no matching server)",
+            "INCONCLUSIVE: no failures; 1 fault skipped (no matching server); the fault on line 3 \
+             never took effect",
+        ),
+        (
+            &format!("{EARLY_CRASH}\nat 900ms crash leader"),
+            "PASSED: no failures; 1 fault skipped (no matching server); the step on line 3 never \
+             took effect",
+        ),
+        (
+            "servers 3\nuntil 1s\nexpect never term=2 from 0s to 1s",
+            "INCONCLUSIVE: no failures; line 3 cannot test what it says",
+        ),
+        (
+            "servers 3\nuntil 2s\nat 1s crash all\nexpect leader by 2s",
+            "INCONCLUSIVE: no failures; 1 of 1 run inconclusive",
         ),
         (
             &format!("{EARLY_CRASH}\nexpect term 9 by 1s"),
@@ -76,7 +90,7 @@ fn a_recovery_that_cannot_be_observed_is_not_checked() {
 }
 
 #[test]
-fn runs_of_different_scenarios_are_no_search() {
+fn runs_of_different_scenarios_cannot_make_up_for_each_other() {
     let harness = textbook();
     let mut report = harness.empty_report();
     for text in [EARLY_CRASH, NO_QUORUM] {
@@ -84,13 +98,40 @@ fn runs_of_different_scenarios_are_no_search() {
     }
     assert_last_line(
         &report,
-        "PASSED: no failures; 1 fault skipped (no matching server); liveness waived in 1 of 2 runs",
+        "INCONCLUSIVE: no failures; 1 fault skipped (no matching server); the fault on line 3 \
+         never took effect; liveness waived in 1 of 2 runs",
     );
+    let text = report.to_string();
+    assert!(
+        text.contains("\n? line 3: “leader” matches no server"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_saved_failure_passes_on_the_repaired_library() {
+    // The trigger is the bug's symptom, so it never fires once the bug is fixed.
+    let text = "servers 3\nuntil 2s\nwhen split-vote crash all\nexpect leader at 2s";
+    assert_eq!(
+        textbook().run(&scenario(text)).verdict(),
+        Verdict::Inconclusive
+    );
+
+    let broken = crate::fixtures::harness(crate::fixtures::Tampered {
+        drops: |_, _| true,
+        ..crate::fixtures::Tampered::new::<Textbook<false>>()
+    });
+    let report = broken.run(&scenario(text));
+    let failure = report.failure().unwrap();
+    textbook().run(&failure.scenario).assert_passed();
+    textbook()
+        .run_file(failure.scenario_path.as_ref().unwrap())
+        .assert_passed();
 }
 
 #[test]
 fn random_scenarios_count_no_skipped_faults() {
     let report = textbook().seeds(0..20).fuzz();
     assert_eq!(report.verdict(), Verdict::Passed, "{report}");
-    assert_eq!(report.tally().fault_steps, FaultTotals::default());
+    assert_eq!(report.tally().account, raftworks_fuzz::Account::default());
 }

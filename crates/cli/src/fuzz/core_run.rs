@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use raftworks_check::Coverage;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
+use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
-use raftworks_fuzz::{FaultSteps, InconclusiveReason, Verdict};
+use raftworks_fuzz::{Account, AccountMonitor, InconclusiveReason, Verdict};
 use raftworks_scenario::{ExpectationChecker, Run, Scenario, ScenarioWorld};
 
 use super::failure::FuzzFailure;
@@ -21,7 +22,7 @@ pub(super) struct CoreRun {
     /// The result of the liveness check, if there was one.
     pub(super) liveness: Option<LivenessVerdict>,
     /// Empty for a random scenario.
-    pub(super) fault_steps: FaultSteps,
+    pub(super) account: Account,
 }
 
 pub(super) fn swarm_run(outcome: SwarmResult) -> CoreRun {
@@ -61,20 +62,25 @@ pub(super) fn swarm_run(outcome: SwarmResult) -> CoreRun {
         digest: outcome.digest.value(),
         inconclusive: outcome.inconclusive_reason(),
         liveness: outcome.liveness,
-        fault_steps: FaultSteps::default(),
+        account: Account::default(),
         coverage: outcome.coverage,
         failures,
     }
 }
 
-/// Runs a scenario from a file, and also checks its expectations.
-pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun {
+/// Runs a scenario from a file, and also checks its expectations. `target` is the failure that
+/// `--property` selects.
+pub(super) fn run_scenario_file(
+    scenario: &Arc<Scenario>,
+    seed: u64,
+    target: Option<ShrinkTarget>,
+) -> CoreRun {
     let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     world.omit_packets();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);
     let mut recovery = RecoveryMonitor::default();
-    let mut fault_steps = FaultSteps::default();
+    let mut lines = AccountMonitor::new(&world);
 
     while world.events() < Run::MAX_EVENTS {
         if world.next_event_by(scenario.until).is_none() {
@@ -82,7 +88,7 @@ pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun 
         }
         checker.observe(&world);
         recovery.observe(&world);
-        fault_steps.observe(&world);
+        lines.observe(&world);
     }
     let expectations = checker.finish(&world);
     let is_cut_short = world.events() >= Run::MAX_EVENTS;
@@ -113,11 +119,12 @@ pub(super) fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> CoreRun 
         digest: world.digest().value(),
         coverage: world.coverage(),
         liveness: recovery.verdict().cloned(),
-        fault_steps,
+        account: lines.finish(&world, target.is_none()),
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)
         } else {
             InconclusiveReason::of_run(&world, &recovery, &expectations)
+                .or_else(|| lines.missing_leaders(scenario, &expectations).next())
         },
         failures,
     }

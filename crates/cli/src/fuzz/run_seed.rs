@@ -8,7 +8,7 @@ use clap::{Args, ValueEnum};
 use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::{SwarmProfile, is_waived, must_check_recovery, swarm};
-use raftworks_harness::{FailingRuns, FaultTotals, Harness, Tally, Trial};
+use raftworks_harness::{FailingRuns, Harness, Tally, Trial};
 use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 
@@ -270,7 +270,9 @@ impl FuzzSource {
                     swarm::generate(seed, profile, &self.settings(), self.property());
                 swarm_run(outcome)
             }
-            SourceKind::Scenario(_) => run_scenario_file(&Arc::new(self.scenario(seed)), seed),
+            SourceKind::Scenario(_) => {
+                run_scenario_file(&Arc::new(self.scenario(seed)), seed, self.target)
+            }
         };
         self.core_result(seed, run)
     }
@@ -287,7 +289,7 @@ impl FuzzSource {
             .first()
             .map(|first| FailingRuns::one(seed, &first.key, &first.property));
         let mut tally = Tally::of_run(seed, first, inconclusive);
-        tally.fault_steps = FaultTotals::from(&run.fault_steps);
+        tally.account = run.account;
         if let Some(property) = self.property()
             && !exercises(&run.coverage, property)
         {

@@ -11,7 +11,7 @@ use super::run_seed::FuzzSource;
 /// The revision of the searches other than the core's random one. Increase it if a run of a file or
 /// of a program gets another result, and neither the engine digest nor [`SEARCH_FINGERPRINT`]
 /// changes.
-const REVISION: u32 = 2;
+const REVISION: u32 = 3;
 
 /// The setup of a search. Only results with equal setups can be combined.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! Formats the result of `raftworks run` as JSON.
 
-use raftworks_fuzz::Verdict;
+use raftworks_fuzz::{UntestedLine, Verdict};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport,
@@ -24,6 +24,7 @@ struct RunReport<'a> {
     ok: bool,
     verdict: &'static str,
     inconclusive_reason: Option<String>,
+    untested_lines: Vec<UntestedLine>,
     rules_off: Vec<&'static str>,
     servers: Vec<ServerReport>,
     violations: Vec<ViolationReport>,
@@ -105,6 +106,7 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         ok: result.verdict() == Verdict::Passed,
         verdict: result.verdict().key(),
         inconclusive_reason: result.inconclusive_reason(),
+        untested_lines: result.untested_lines(),
         rules_off: world
             .ever_disabled_rules()
             .into_iter()
@@ -130,14 +132,17 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
                 line: expectation.line,
                 text: &expectation.text,
                 holds: expectation.holds,
-                detail: expectation.detail(),
+                detail: result
+                    .lines
+                    .early_note(expectation.line)
+                    .unwrap_or_else(|| expectation.detail()),
             })
             .collect(),
         attack: AttackReport::from_world(world),
         crdt: result.crdt.as_ref().map(super::crdt::as_json),
         challenge_error: result.solution.as_ref().err(),
         skipped: &result.skipped,
-        skipped_faults: result.skipped_faults,
+        skipped_faults: result.lines.account.skipped_faults(),
         waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
         history: operations(result),

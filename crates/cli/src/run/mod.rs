@@ -6,6 +6,7 @@
 //! - `explain`: the report that `--explain` prints.
 //! - `crdt`: the comparison with CRDTs.
 //! - `event_log` and `events`: the file that `--events` writes, and its lines.
+//! - `lines`: the lines that did not test what they say.
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
 
@@ -14,6 +15,7 @@ mod event_log;
 mod events;
 mod explain;
 mod json;
+mod lines;
 mod program;
 mod report;
 mod result;
@@ -27,7 +29,7 @@ use clap::Args;
 use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_fuzz::external::reveal_lost_command;
-use raftworks_fuzz::{FaultSteps, Verdict};
+use raftworks_fuzz::{AccountMonitor, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_scenario::{Challenge, ExpectationChecker, Run, Scenario};
@@ -41,6 +43,7 @@ use crate::output::{self, Inputs, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
 use crate::run::event_log::EventLog;
 use crate::run::explain::Explanation;
+use crate::run::lines::LineAccount;
 use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::result::RunResult;
 use crate::run::skipped_steps::SkippedStep;
@@ -127,8 +130,9 @@ fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
         return play(arguments, run, link_time, None);
     };
 
+    let written_end = run.scenario().until;
     let run = with_program(&run, &harness, arguments.until)?;
-    let result = play(arguments, run, link_time, Some(&harness))?;
+    let result = play(arguments, run, link_time, Some((&harness, written_end)))?;
 
     // The scenario may end before anything shows that an acknowledged command is lost. Unless the
     // harness stops at broken rules, look even after one: the loss would show why the rule matters.
@@ -142,17 +146,19 @@ fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
             "an acknowledged command was not applied; running again with `settle all` and a write",
         );
         let run = Run::new(extended, result.run.seed());
-        return play(arguments, run, link_time, Some(&harness));
+        return play(arguments, run, link_time, Some((&harness, written_end)));
     }
     Ok(result)
 }
 
+/// Plays `run`. A `program` comes with the `until` of the scenario's text.
 fn play(
     arguments: &RunArguments,
     run: Run,
     link_time: Option<Time>,
-    harness: Option<&Harness>,
+    program: Option<(&Harness, Time)>,
 ) -> Result<RunResult, String> {
+    let (harness, written_end) = program.unzip();
     let mut run = run.without_checkpoints();
 
     // The monitor borrows this filter, so it cannot create the filter itself.
@@ -161,6 +167,9 @@ fn play(
         .zip(past_rules.as_ref())
         .map(|(harness, filter)| ProgramMonitor::new(harness, filter, run.world()));
     let mut observers = Observers::new(arguments, &run, monitor)?;
+    if let Some(end) = written_end {
+        observers.lines.set_written_end(end);
+    }
 
     let scenario = Arc::clone(run.scenario());
     let end = scenario.until.max(link_time.unwrap_or_default());
@@ -197,7 +206,7 @@ struct Observers<'a> {
     history: Option<RunHistory>,
     recovery: RecoveryMonitor,
     skipped: Vec<SkippedStep>,
-    fault_steps: FaultSteps,
+    lines: AccountMonitor,
     /// The operations that the run's history has evicted. Present only with `--json`.
     evicted_operations: Option<Vec<OperationRecord>>,
     log: Option<EventLog<'a>>,
@@ -228,7 +237,7 @@ impl<'a> Observers<'a> {
             history,
             recovery: RecoveryMonitor::default(),
             skipped: Vec::new(),
-            fault_steps: FaultSteps::default(),
+            lines: AccountMonitor::new(run.world()),
             evicted_operations: arguments.json.then(Vec::new),
             log,
         })
@@ -249,7 +258,7 @@ impl<'a> Observers<'a> {
         self.recovery.observe(world);
 
         self.skipped.extend(SkippedStep::from_last_event(world));
-        self.fault_steps.observe(world);
+        self.lines.observe(world);
         if let Some(log) = &mut self.log {
             log.write(run)?;
         }
@@ -269,6 +278,7 @@ impl<'a> Observers<'a> {
 
         let until = until.max(run.world().now());
         let expectations = self.checker.finish(run.world());
+        let lines = LineAccount::new(&self.lines, run.world(), &expectations);
         let is_recovering = self.recovery.is_pending();
         let program = self
             .program
@@ -288,7 +298,7 @@ impl<'a> Observers<'a> {
             until,
             expectations,
             skipped: self.skipped,
-            skipped_faults: self.fault_steps.skipped(),
+            lines,
             evicted_operations: self.evicted_operations.unwrap_or_default(),
             explanation,
             crdt,

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use raftworks_check::liveness::NAME;
 use raftworks_fuzz::Verdict;
-use raftworks_harness::FailureKind;
+use raftworks_harness::{FailureKind, untested_lines_text, wrap};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::report::role_name;
 use raftworks_sim::external::NodeErrorKind;
@@ -191,18 +191,23 @@ fn add_expectations(out: &mut String, result: &RunResult) {
     if !result.expectations.is_empty() {
         out.push('\n');
     }
+    // Even in a failed run, a line that cannot test what it says gets no check mark.
+    let untested = result.lines.untested_lines();
     for expectation in &result.expectations {
-        let symbol = mark(Verdict::of_expectation(expectation));
-        let _ = write!(
-            out,
-            "{symbol} line {}: {}",
-            expectation.line, expectation.text
-        );
-        let detail = expectation.detail();
-        if detail.is_empty() {
-            out.push('\n');
-        } else {
-            let _ = writeln!(out, "\n    {detail}");
+        let line = expectation.line;
+        let flaw = untested.iter().find(|untested| untested.line == line);
+        let verdict = match Verdict::of_expectation(expectation) {
+            Verdict::Passed if flaw.is_some() => Verdict::Inconclusive,
+            verdict => verdict,
+        };
+        let _ = writeln!(out, "{} line {line}: {}", mark(verdict), expectation.text);
+
+        if let Some(failure) = &expectation.failure {
+            let _ = writeln!(out, "    {failure}");
+        }
+        let note = flaw.map(|flaw| flaw.reason.clone());
+        if let Some(note) = note.or_else(|| result.lines.early_note(line)) {
+            out.push_str(&wrap(&format!("    {note}")));
         }
     }
 }
@@ -297,31 +302,32 @@ fn mark(verdict: Verdict) -> &'static str {
     }
 }
 
-/// Lists the steps that were skipped or never triggered.
+/// Lists the steps that were skipped or never triggered, and those that keep the run from passing.
 fn add_steps(out: &mut String, result: &RunResult) {
-    let waiting = skipped_steps::untriggered_lines(result.run.world());
-    if !result.skipped.is_empty() || !waiting.is_empty() {
+    let is_expectation = |line| result.expectations.iter().any(|other| other.line == line);
+    let mut untested = result.lines.untested_lines();
+    untested.retain(|untested| !is_expectation(untested.line));
+    let mut waiting = skipped_steps::untriggered_lines(result.run.world());
+    waiting.retain(|line| {
+        untested
+            .binary_search_by_key(line, |step| step.line)
+            .is_err()
+    });
+    if !result.skipped.is_empty() || !waiting.is_empty() || !untested.is_empty() {
         out.push('\n');
     }
 
     for step in &result.skipped {
         let time = time(step.time_us);
-        let lines = match &step.lines[..] {
-            [] => String::new(),
-            [line] => format!("line {line}: "),
-            lines => {
-                let lines: Vec<String> = lines.iter().map(ToString::to_string).collect();
-                format!("one of lines {}: ", lines.join(", "))
-            }
-        };
+        let [line] = step.lines;
         let _ = writeln!(
             out,
-            "skipped at {time}, {lines}{}\n    reason: {}",
+            "skipped at {time}, line {line}: {}\n    reason: {}",
             step.action, step.why
         );
     }
-
     for line in waiting {
         let _ = writeln!(out, "line {line} never triggered");
     }
+    out.push_str(&untested_lines_text(&untested));
 }

@@ -2,12 +2,13 @@
 
 use raftworks_check::OperationRecord;
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_fuzz::{InconclusiveReason, Verdict, is_waived};
+use raftworks_fuzz::{InconclusiveReason, UntestedLine, Verdict, is_waived};
 use raftworks_labs::crdt::comparison::CrdtComparison;
 use raftworks_scenario::{ExpectationResult, Run};
 use raftworks_sim::Time;
 
 use super::explain::Explanation;
+use super::lines::LineAccount;
 use super::program::ProgramResult;
 use super::skipped_steps::SkippedStep;
 
@@ -19,8 +20,7 @@ pub(crate) struct RunResult {
     pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
-    /// The number of those actions that are faults whose selector matched no server.
-    pub(crate) skipped_faults: u64,
+    pub(crate) lines: LineAccount,
     /// With `--json`, the operations that are no longer in the run's history.
     pub(crate) evicted_operations: Vec<OperationRecord>,
     /// The report for `--explain`.
@@ -52,13 +52,23 @@ impl RunResult {
         if self.has_failed() {
             return None;
         }
-        match &self.program {
+        let reason = match &self.program {
             Some(program) => program.inconclusive_reason(),
             None => {
                 InconclusiveReason::of_run(self.run.world(), &self.recovery, &self.expectations)
                     .map(|reason| reason.to_string())
             }
+        };
+        let parts: Vec<String> = reason.into_iter().chain(self.lines.objections()).collect();
+        (!parts.is_empty()).then(|| parts.join("; "))
+    }
+
+    /// Returns the lines of the scenario that make the run inconclusive.
+    pub(crate) fn untested_lines(&self) -> Vec<UntestedLine> {
+        if self.verdict() != Verdict::Inconclusive {
+            return Vec::new();
         }
+        self.lines.untested_lines()
     }
 
     /// Returns whether the liveness check has ended without requiring anything.

@@ -1,8 +1,8 @@
 //! Finds the steps of a scenario that did not run. Either the step's action was impossible when it
 //! was due, or its time or trigger condition was never reached.
 
-use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Action, EventKind};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::EventKind;
 use serde::Serialize;
 
 /// An action that could not be performed.
@@ -10,8 +10,8 @@ use serde::Serialize;
 pub(crate) struct SkippedStep {
     /// The simulated time of the attempt.
     pub(crate) time_us: u64,
-    /// Every line of the scenario that contains this action.
-    pub(crate) lines: Vec<u32>,
+    /// The line of the step.
+    pub(crate) lines: [u32; 1],
     /// The action, in the scenario language.
     pub(crate) action: String,
     pub(crate) why: String,
@@ -21,7 +21,7 @@ impl SkippedStep {
     /// Returns the step that the last event has skipped, if any.
     pub(crate) fn from_last_event(world: &ScenarioWorld) -> Option<SkippedStep> {
         // The actions in a link are no steps.
-        world.acting_step()?;
+        let step = &world.extended_scenario().steps[world.acting_step()?];
 
         let event = world.last_event()?;
         let EventKind::Acted {
@@ -45,20 +45,11 @@ impl SkippedStep {
         };
         Some(SkippedStep {
             time_us: event.time.0,
-            lines: lines_of(action, world.scenario()),
+            lines: [step.line],
             action: undone,
             why: reason.to_string(),
         })
     }
-}
-
-fn lines_of(action: &Action, scenario: &Scenario) -> Vec<u32> {
-    scenario
-        .steps
-        .iter()
-        .filter(|step| step.directive.action() == Some(action))
-        .map(|step| step.line)
-        .collect()
 }
 
 /// Returns the sorted lines whose trigger never fired or is due after the end of the run. The

@@ -1,7 +1,7 @@
 //! The text that follows the verdict of `raftworks run`, such as "2 of 2 expectations, no
 //! violations".
 
-use raftworks_fuzz::Verdict;
+use raftworks_fuzz::{Scope, Verdict};
 use raftworks_harness::skipped_faults_text;
 use raftworks_scenario::ScenarioWorld;
 
@@ -12,7 +12,11 @@ use crate::output::counted;
 /// Summarizes the result for the verdict line, followed by what the run has left out.
 pub(crate) fn summarize(result: &RunResult) -> String {
     let mut parts = vec![verdict_summary(result)];
-    parts.extend(skipped_faults_text(result.skipped_faults));
+    let account = &result.lines.account;
+    parts.extend(skipped_faults_text(account.skipped_faults()));
+    if result.verdict() != Verdict::Failed {
+        parts.extend(account.remark(Scope::Run));
+    }
     if result.waived_liveness() {
         parts.push("liveness waived".to_owned());
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod layout;
 pub(crate) mod python;
+pub(crate) mod servers;
 
 use std::io::Write as _;
 use std::path::PathBuf;

@@ -26,7 +26,7 @@ use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
 
-use super::{FaultSteps, InconclusiveReason};
+use super::{Account, AccountMonitor, InconclusiveReason};
 
 /// A hash of the source code that generates and checks the runs of external implementations.
 pub const SEARCH_FINGERPRINT: &str = env!("RAFTWORKS_SEARCH_FINGERPRINT");
@@ -58,8 +58,8 @@ pub struct Outcome {
     pub ended_at_known_failure: bool,
     /// Whether guarantees seem violated, but a broken rule may have misled the simulator.
     pub is_misled: bool,
-    /// The results of the scenario's faults, if [`run`] was given that scenario.
-    pub fault_steps: Option<FaultSteps>,
+    /// The account of the scenario's lines, if [`run`] was given that scenario.
+    pub account: Option<Account>,
 }
 
 impl Outcome {
@@ -121,17 +121,21 @@ pub(super) fn run_until(
     }
 
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
-    let mut fault_steps = FaultSteps::default();
+    let mut lines = AccountMonitor::new(&world);
     monitor.observe(&world);
     checker.observe(&world);
     while !stop(&world, &monitor.recovery) && monitor.step(&mut world, scenario.until) {
         checker.observe(&world);
-        fault_steps.observe(&world);
+        lines.observe(&world);
     }
 
     let expectations = checker.finish(&world);
-    Outcome {
-        fault_steps: Some(fault_steps),
-        ..monitor.finish(world, expectations)
+    let mut outcome = monitor.finish(world, expectations);
+    outcome.account = Some(lines.finish(&outcome.world, filter.only.is_none()));
+    if outcome.failure.is_none() && !outcome.ended_at_known_failure {
+        let mut missing = lines.missing_leaders(scenario, &outcome.expectations);
+        let missing = missing.find(|reason| reason.matters_to(filter.only));
+        outcome.inconclusive = outcome.inconclusive.or(missing);
     }
+    outcome
 }

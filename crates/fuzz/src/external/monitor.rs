@@ -215,7 +215,7 @@ impl<'a> Monitor<'a> {
             broken_rules: self.broken_rules,
             liveness: self.recovery.verdict().cloned(),
             expectations,
-            fault_steps: None,
+            account: None,
         }
     }
 

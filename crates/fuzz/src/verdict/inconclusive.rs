@@ -4,9 +4,10 @@ use std::fmt;
 
 use raftworks_check::liveness::{Excuse, RecoveryMonitor};
 use raftworks_scenario::{ExpectationResult, Scenario, ScenarioWorld};
-use raftworks_sim::Action;
+use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::{Action, Time};
 
-use super::Verdict;
+use super::{UntestedLine, Verdict};
 use crate::target::ShrinkTarget;
 
 /// The part of its test that a run left undone.
@@ -22,6 +23,16 @@ pub enum InconclusiveReason {
     SlowElection,
     /// The run ended before the result of an expectation was known.
     UndecidedExpectation,
+    /// An `expect leader by` was met, but no leader was working after the last fault before its
+    /// deadline.
+    NoWorkingLeader {
+        /// The line of the expectation.
+        line: u32,
+        /// The time of the fault.
+        fault: Time,
+        /// The deadline of the expectation.
+        deadline: Time,
+    },
     /// The scenario has no expectations, and the run ended before one of its steps.
     UnreachedStep,
 }
@@ -68,6 +79,24 @@ impl InconclusiveReason {
         None
     }
 
+    /// Returns the line of the scenario that is to blame, if there is one.
+    pub fn untested_line(self) -> Option<UntestedLine> {
+        let InconclusiveReason::NoWorkingLeader {
+            line,
+            fault,
+            deadline,
+        } = self
+        else {
+            return None;
+        };
+        let [fault, deadline] = [fault, deadline].map(|time| DisplayMicros(time.0));
+        let reason = format!(
+            "no leader was working between the fault at {fault} and {deadline}; expect a write \
+             that follows the fault, or set a deadline before it"
+        );
+        Some(UntestedLine { line, reason })
+    }
+
     /// Returns whether this matters to a search that looks only for `target`, or for any failure if
     /// it is `None`.
     pub fn matters_to(self, target: Option<ShrinkTarget>) -> bool {
@@ -78,7 +107,8 @@ impl InconclusiveReason {
             InconclusiveReason::UncheckedRecovery | InconclusiveReason::SlowElection => {
                 matches!(target, None | Some(ShrinkTarget::DoesNotRecover))
             }
-            InconclusiveReason::UndecidedExpectation => target.is_none(),
+            InconclusiveReason::UndecidedExpectation
+            | InconclusiveReason::NoWorkingLeader { .. } => target.is_none(),
         }
     }
 }
@@ -86,6 +116,10 @@ impl InconclusiveReason {
 impl fmt::Display for InconclusiveReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
+            InconclusiveReason::NoWorkingLeader { line, .. } => {
+                let reason = self.untested_line().map_or_default(|line| line.reason);
+                return write!(f, "line {line}: {reason}");
+            }
             InconclusiveReason::EventLimit => "the run reached the limit on the number of events",
             InconclusiveReason::Aborted => "the run was aborted",
             InconclusiveReason::SlowElection => {

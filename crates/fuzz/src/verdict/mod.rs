@@ -1,6 +1,6 @@
 //! The result of a test: of one run, or of a search that consists of many.
 
-mod fault_steps;
+mod account;
 mod inconclusive;
 mod waiver;
 
@@ -8,7 +8,7 @@ use std::fmt;
 
 use raftworks_scenario::{ExpectationFailure, ExpectationResult};
 
-pub use self::fault_steps::{FaultStep, FaultSteps};
+pub use self::account::{Account, AccountMonitor, Scope, UntestedLine};
 pub use self::inconclusive::InconclusiveReason;
 pub(crate) use self::inconclusive::has_recovery_phase;
 pub use self::waiver::{is_waived, must_check_recovery};

@@ -180,6 +180,7 @@ fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<Stri
 fn build_scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
     let text = (check.scenario)(capabilities);
     let mut scenario = Scenario::parse(&text).expect("the built-in scenarios are valid");
+    scenario.is_generated = true;
     capabilities.fit_latencies(&mut scenario.cluster);
     scenario
 }

@@ -82,6 +82,7 @@ impl Failure {
             explanation: found.explanation.clone(),
             time_us: found.time.0,
             scenario: Scenario {
+                is_generated: true,
                 implementation: None,
                 ..Scenario::clone(&trial.scenario)
             },

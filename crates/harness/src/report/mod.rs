@@ -26,7 +26,7 @@ use raftworks_check::liveness::Excuse;
 use raftworks_check::{Coverage, PROPERTIES, Property};
 use raftworks_fuzz::external::{Cause, FailureKind, Filter};
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_fuzz::{Verdict, VerdictCounts};
+use raftworks_fuzz::{Account, Verdict, VerdictCounts};
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, Implementation};
 
@@ -36,7 +36,7 @@ use self::scripted::ScriptedRuns;
 pub(crate) use self::wording::AdapterWording;
 pub use self::wording::{Unchecked, Wording};
 use crate::SeedResult;
-use crate::tally::{FailingRuns, FaultTotals, Gaps, SeedQuota, Tally};
+use crate::tally::{FailingRuns, Gaps, SeedQuota, Tally};
 use crate::trial::ExpectationCounts;
 
 /// What a test does when a run breaks a rule.
@@ -148,9 +148,9 @@ impl Report {
     /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise,
     /// it is inconclusive if more than a tenth of its runs are, or if a conformance check is. So is
     /// a search that covered too little, for example because it was interrupted, or
-    /// [never checked a guarantee](Report::unchecked_guarantees). Several runs of one scenario are
-    /// inconclusive if one of its faults matched no server and never took effect, or if its
-    /// recovery is all that it tests, and was never checked.
+    /// [never checked a guarantee](Report::unchecked_guarantees). The runs of the user's scenario
+    /// are inconclusive if it did not test what it says, as when its fault never took effect.
+    /// Several are also inconclusive if recovery is all that it tests, and was never checked.
     pub fn verdict(&self) -> Verdict {
         if self.error.is_some() {
             return Verdict::Failed;
@@ -161,7 +161,10 @@ impl Report {
             return Verdict::Inconclusive;
         }
 
-        if self.scripted.is_search(self.seeds()) && self.tally.misses_purpose() {
+        let is_in_order = |(account, scope): (&Account, _)| account.is_in_order(scope);
+        if self.tally.failing == 0
+            && (self.misses_recovery() || !self.scripted.accounts().all(is_in_order))
+        {
             return Verdict::Inconclusive;
         }
 
@@ -272,6 +275,11 @@ impl Report {
         self.first_seed.is_some()
     }
 
+    /// Returns whether the runs are a search of one scenario's recovery, which none has checked.
+    fn misses_recovery(&self) -> bool {
+        self.scripted.is_search(self.seeds()) && self.tally.unchecked_recovery
+    }
+
     /// Adds a run to the totals.
     pub fn add(&mut self, result: &SeedResult) {
         self.runs_misled += u64::from(result.is_misled);
@@ -354,7 +362,7 @@ impl Report {
             ..FailingRuns::one(result.seed, &failure.key(), failure.kind.name())
         });
 
-        let fault_steps = result.scripted.as_ref().map(|run| &run.fault_steps);
+        let account = result.scripted.as_ref().map(|run| run.account.clone());
 
         let mut caveats = BTreeSet::new();
         caveats.extend(self.wording.untested(self.capabilities));
@@ -373,7 +381,7 @@ impl Report {
                 && self.wording.can_acknowledge()
                 && !self.capabilities.elections_only,
             unchecked_recovery: self.has_unchecked_recovery(result),
-            fault_steps: fault_steps.map_or_default(FaultTotals::from),
+            account: account.unwrap_or_default(),
             never_checked: Gaps::new(&self.guarantee_gaps()),
             checks_off: Gaps::new(&self.description_gaps()),
             ..Tally::of_run(result.seed, failure, result.inconclusive)

@@ -5,7 +5,7 @@ use std::fmt::{self, Formatter};
 use super::rules::{assumption, declaration};
 use super::{FailureCount, OnBrokenRule, Report, Unchecked};
 use crate::layout::{shorten, wrap, write_wrapped};
-use crate::tally::{InconclusiveRun, counted, skipped_faults_text};
+use crate::tally::{InconclusiveRun, counted, skipped_faults_text, untested_lines_text};
 use crate::trial::ExpectationCounts;
 
 impl fmt::Display for Report {
@@ -14,6 +14,11 @@ impl fmt::Display for Report {
             self.write_totals(f)?;
         }
         self.write_inconclusive(f)?;
+        if self.tally.failing == 0 {
+            for (account, scope) in self.scripted.accounts() {
+                f.write_str(&untested_lines_text(&account.untested_lines(scope)))?;
+            }
+        }
         if self.failure.is_some() {
             f.write_str(&self.tally.failures_text())?;
         }
@@ -79,12 +84,17 @@ impl Report {
 
     /// Names what the runs of the user's scenarios have skipped or waived.
     fn omission_parts(&self) -> Vec<String> {
-        let mut parts = Vec::from_iter(skipped_faults_text(self.tally.fault_steps.skipped()));
+        let mut parts = Vec::from_iter(skipped_faults_text(self.tally.account.skipped_faults()));
         let runs = self.seeds();
-        if self.scripted.is_search(runs) && self.tally.misses_purpose() {
-            parts.extend(self.tally.ineffective_faults_part());
-            parts.extend(self.tally.unchecked_recovery_part());
-            return parts;
+        if self.tally.failing == 0 {
+            for (account, scope) in self.scripted.accounts() {
+                parts.extend(account.objections(scope));
+                parts.extend(account.remark(scope));
+            }
+            if self.misses_recovery() {
+                parts.extend(self.tally.unchecked_recovery_part());
+                return parts;
+            }
         }
 
         match self.scripted.waived {

@@ -6,20 +6,18 @@
 //! *Harm* is a violated [guarantee](crate::PropertyClass::Guarantee) or a cluster that does not
 //! recover, as opposed to a broken [rule](crate::PropertyClass::Rule).
 
-mod faults;
 mod gaps;
 mod text;
 
 use std::collections::BTreeSet;
 
-use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
+use raftworks_fuzz::{Account, InconclusiveReason, Scope, UntestedLine, Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
-pub use self::faults::FaultTotals;
 pub(crate) use self::gaps::Gap;
 pub use self::gaps::Gaps;
 pub(crate) use self::text::counted;
-pub use self::text::skipped_faults_text;
+pub use self::text::{skipped_faults_text, untested_lines_text};
 
 /// The totals of any number of runs.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -63,9 +61,9 @@ pub struct Tally {
     /// Whether recovery is the purpose of the search, and no run checked it.
     #[serde(default)]
     pub unchecked_recovery: bool,
-    /// The results of the faults in the user's scenario. Random scenarios have none.
-    #[serde(default)]
-    pub fault_steps: FaultTotals,
+    /// The account of the lines of the user's scenario.
+    #[serde(flatten)]
+    pub account: Account,
 }
 
 /// The runs whose failures have one key.
@@ -156,7 +154,7 @@ impl Tally {
         self.set_aside += other.set_aside;
         self.harmless += other.harmless;
         self.merge_failing(&other.failing_by_key);
-        self.fault_steps.merge(&other.fault_steps);
+        self.account.merge(&other.account);
 
         self.harm.extend(other.harm.iter().cloned());
         self.known_failures |= other.known_failures;
@@ -254,11 +252,18 @@ impl Tally {
         Some(format!("nothing in these runs exercised {property}"))
     }
 
-    /// Returns whether the search found no failure, but no run tested one of the scenario's faults,
+    /// Returns the lines of the user's scenario that keep a search without failures from passing.
+    pub fn untested_lines(&self) -> Vec<UntestedLine> {
+        if self.failing > 0 {
+            return Vec::new();
+        }
+        self.account.untested_lines(Scope::Search)
+    }
+
+    /// Returns whether the search found no failure, but no run tested one of the scenario's lines,
     /// or a recovery that had to be checked.
-    pub(crate) fn misses_purpose(&self) -> bool {
-        let has_ineffective_fault = !self.fault_steps.ineffective_lines().is_empty();
-        self.failing == 0 && (self.unchecked_recovery || has_ineffective_fault)
+    fn misses_purpose(&self) -> bool {
+        self.failing == 0 && (self.unchecked_recovery || !self.account.is_in_order(Scope::Search))
     }
 
     /// Returns whether known failures ended too many runs for a pass. A few runs survive even a

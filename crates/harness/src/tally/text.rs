@@ -1,7 +1,7 @@
 //! Formats a [`Tally`] for the end of a report, such as `200 seeds, no failures; 2 checks off`.
 
 use raftworks_check::liveness;
-use raftworks_fuzz::Verdict;
+use raftworks_fuzz::{Scope, UntestedLine, Verdict};
 
 use super::{SeedQuota, Tally};
 use crate::layout::{shorten, wrap};
@@ -12,7 +12,7 @@ impl Tally {
         if let Some(reason) = self.nothing_checked() {
             let mut parts = vec![reason];
             parts.extend(self.set_aside_part());
-            parts.extend(skipped_faults_text(self.fault_steps.skipped()));
+            parts.extend(skipped_faults_text(self.account.skipped_faults()));
             return parts.join("; ");
         }
 
@@ -25,9 +25,10 @@ impl Tally {
         if quota.missing > 0 {
             parts.push(format!("{} missing", counted(quota.missing, "seed")));
         }
-        parts.extend(skipped_faults_text(self.fault_steps.skipped()));
-        if self.misses_purpose() {
-            parts.extend(self.ineffective_faults_part());
+        parts.extend(skipped_faults_text(self.account.skipped_faults()));
+        if self.failing == 0 {
+            parts.extend(self.account.objections(Scope::Search));
+            parts.extend(self.account.remark(Scope::Search));
             // The shortfall may have named it.
             if !self
                 .never_checked
@@ -74,17 +75,6 @@ impl Tally {
             part += " (more than half)";
         }
         Some(part)
-    }
-
-    pub(crate) fn ineffective_faults_part(&self) -> Option<String> {
-        let lines = self.fault_steps.ineffective_lines();
-        let faults = match lines[..] {
-            [] => return None,
-            [line] => format!("fault on line {line}"),
-            [first, second] => format!("faults on lines {first} and {second}"),
-            [first, ..] => format!("faults on line {first} and {} more lines", lines.len() - 1),
-        };
-        Some(format!("the {faults} never took effect"))
     }
 
     pub(crate) fn unchecked_recovery_part(&self) -> Option<String> {
@@ -153,6 +143,13 @@ pub fn skipped_faults_text(count: u64) -> Option<String> {
     }
     let faults = counted(count, "fault");
     Some(format!("{faults} skipped (no matching server)"))
+}
+
+/// Lists the `lines` that keep a result from being a pass, each with its reason.
+pub fn untested_lines_text(lines: &[UntestedLine]) -> String {
+    let rows = lines.iter();
+    rows.map(|UntestedLine { line, reason }| wrap(&format!("? line {line}: {reason}")))
+        .collect()
 }
 
 pub(crate) fn counted(count: u64, noun: &str) -> String {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftworks_check::liveness::Excuse;
 use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Violation};
 use raftworks_fuzz::external::Outcome;
-use raftworks_fuzz::{FaultSteps, InconclusiveReason, Verdict, external, is_waived};
+use raftworks_fuzz::{Account, InconclusiveReason, Verdict, external, is_waived};
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Output, Setup, TapeStep};
@@ -65,7 +65,7 @@ pub struct SeedResult {
 #[derive(Clone, Debug)]
 pub(crate) struct ScriptedRun {
     pub(crate) scenario: Arc<Scenario>,
-    pub(crate) fault_steps: FaultSteps,
+    pub(crate) account: Account,
     pub(crate) waived_liveness: bool,
 }
 
@@ -127,9 +127,9 @@ impl SeedResult {
             }
         });
 
-        let scripted = outcome.fault_steps.clone().map(|fault_steps| ScriptedRun {
+        let scripted = outcome.account.clone().map(|account| ScriptedRun {
             scenario: Arc::clone(world.scenario()),
-            fault_steps,
+            account,
             waived_liveness: liveness.is_some_and(is_waived),
         });
 

@@ -186,7 +186,12 @@ impl FuzzTotals {
         value["never_checked"] = json!(self.tally.never_checked.names(self.seeds()));
         value["checks_off"] = json!(self.tally.checks_off.names(self.seeds()));
 
-        value["skipped_faults"] = json!(self.tally.fault_steps.skipped());
+        // The records store the account in a form that merges. What follows from it is now final.
+        if let Some(fields) = value.as_object_mut() {
+            fields.retain(|name, _| !matches!(name.as_str(), "idle_steps" | "flaws"));
+        }
+        value["untested_lines"] = json!(self.tally.untested_lines());
+        value["skipped_faults"] = json!(self.tally.account.skipped_faults());
         if self.lacks_fault_counts() {
             value["skipped_faults"] = Value::Null;
             value["fault_steps"] = Value::Null;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use raftworks_harness::{InconclusiveRun, wrap};
+use raftworks_harness::{InconclusiveRun, untested_lines_text, wrap};
 use raftworks_view::i18n::time;
 
 use super::FuzzTotals;
@@ -107,6 +107,7 @@ impl FuzzTotals {
             let runs = counted(self.tally.inconclusive as usize, "inconclusive run");
             let _ = writeln!(out, "{runs}, first with seed {seed}: {reason}");
         }
+        out.push_str(&untested_lines_text(&self.tally.untested_lines()));
     }
 
     /// Lists the checks that were off, for results that come from a file.

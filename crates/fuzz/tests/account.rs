@@ -2,23 +2,28 @@
 
 use std::sync::Arc;
 
-use raftworks_fuzz::FaultSteps;
+use raftworks_fuzz::AccountMonitor;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 
 /// Runs `steps` from line 3 on, and returns the line of each fault with the number of times that it
 /// was applied and skipped. Only a `timeout` step starts an election.
-fn results(steps: &str) -> Vec<(u32, u64, u64)> {
+fn results(steps: &str) -> Vec<(u64, u64, u64)> {
     let text = format!("servers 3\nelection-timeout 10s..11s\n{steps}\nuntil 1s\n");
     let scenario = Arc::new(Scenario::parse(&text).expect(steps));
     let mut world = ScenarioWorld::new(Arc::clone(&scenario), 1);
 
-    let mut faults = FaultSteps::default();
+    let mut faults = AccountMonitor::new(&world);
     while world.next_event_by(scenario.until).is_some() {
         faults.observe(&world);
     }
-    let steps = faults.steps().iter();
+    let account = serde_json::to_value(faults.finish(&world, true)).unwrap();
+    let steps = account["fault_steps"].as_array().unwrap().iter();
     steps
-        .map(|step| (step.line, step.applied, step.skipped))
+        .map(|step| {
+            ["line", "applied", "skipped"]
+                .map(|name| step[name].as_u64().unwrap())
+                .into()
+        })
         .collect()
 }
 

@@ -1,89 +1,25 @@
-//! Counts how often the faults of a scenario take effect, and how often they find no server.
-//!
-//! `at 200ms crash leader` is skipped in each run that has no leader yet. If that is every run, a
-//! search has not tested the crash at all.
+//! Tells faults from other actions, and a fault that Raft withstood from one that missed.
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Attack, ClockFault, ClusterSettings, DiskFault, EventKind, Fault, LinkChange, ServerId,
-    SkipReason,
+    Action, Attack, ClockFault, ClusterSettings, DiskFault, FailedPrecondition, Fault, LinkChange,
+    ServerId, SkipReason,
 };
 
-/// The results of one step that injects a fault. A repeating step can have several.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct FaultStep {
-    /// The position among the scenario's steps. Unlike the line, it does not depend on comments.
-    pub index: usize,
-    /// The line in the scenario's text.
-    pub line: u32,
-    /// The number of times that the fault took effect.
-    pub applied: u64,
-    /// The number of times that it was skipped because a selector matched no server.
-    pub skipped: u64,
+/// Returns whether a fault that was skipped for `reason` has reached a server, which refused it.
+pub(super) fn is_refused_by_raft(reason: &SkipReason) -> bool {
+    use FailedPrecondition::{LeaseActive, MayNotLead};
+
+    matches!(
+        reason,
+        SkipReason::Refused(_) | SkipReason::NotPossible(MayNotLead(_) | LeaseActive(_))
+    )
 }
 
-/// The results of the faults that one run of a scenario has reached.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct FaultSteps {
-    /// Sorted by index.
-    steps: Vec<FaultStep>,
-}
-
-impl FaultSteps {
-    /// Inspects the cluster after an event.
-    pub fn observe(&mut self, world: &ScenarioWorld) {
-        let Some(index) = world.acting_step() else {
-            return;
-        };
-        let EventKind::Acted {
-            action,
-            groups,
-            skipped,
-            ..
-        } = &world.event().kind
-        else {
-            return;
-        };
-        if !is_fault(action, &world.scenario().cluster) {
-            return;
-        }
-
-        let line = world.extended_scenario().steps[index].line;
-        match skipped {
-            None => self.step_mut(index, line).applied += 1,
-            Some(reason) if matched_no_server(action, groups, reason) => {
-                self.step_mut(index, line).skipped += 1;
-            }
-            Some(_) => {}
-        }
-    }
-
-    /// Returns the steps that took effect or matched no server, in the order of the scenario.
-    pub fn steps(&self) -> &[FaultStep] {
-        &self.steps
-    }
-
-    /// Returns the number of times that a fault was skipped because it matched no server.
-    pub fn skipped(&self) -> u64 {
-        self.steps.iter().map(|step| step.skipped).sum()
-    }
-
-    fn step_mut(&mut self, index: usize, line: u32) -> &mut FaultStep {
-        let position = self.steps.partition_point(|step| step.index < index);
-        if self.steps.get(position).map(|step| step.index) != Some(index) {
-            let step = FaultStep {
-                index,
-                line,
-                applied: 0,
-                skipped: 0,
-            };
-            self.steps.insert(position, step);
-        }
-        &mut self.steps[position]
-    }
-}
-
-fn matched_no_server(action: &Action, groups: &[Vec<ServerId>], reason: &SkipReason) -> bool {
+pub(super) fn matched_no_server(
+    action: &Action,
+    groups: &[Vec<ServerId>],
+    reason: &SkipReason,
+) -> bool {
     match (action, reason) {
         (_, SkipReason::NoMatch(_) | SkipReason::NoSuchServer(_)) => true,
         // An empty `rest` is no error, but it can leave a partition with a single side.
@@ -97,7 +33,7 @@ fn matched_no_server(action: &Action, groups: &[Vec<ServerId>], reason: &SkipRea
 
 /// Returns whether `action` injects a fault or attacks the cluster. Repairs, and the requests of
 /// clients and operators, do not. A latency is repaired by returning to the `initial` one.
-fn is_fault(action: &Action, initial: &ClusterSettings) -> bool {
+pub(super) fn is_fault(action: &Action, initial: &ClusterSettings) -> bool {
     match action {
         Action::Crash(_)
         | Action::Pause(_)
