@@ -1,9 +1,14 @@
 //! Tests that a scenario means the same in every spelling, and that ambiguous text is explained.
 
+use std::fs;
+use std::path::{Path, PathBuf};
+
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use raftworks_scenario::replay::export::as_scenario;
-use raftworks_scenario::{Run, Scenario, format, parse_action, parse_run_action, warnings};
+use raftworks_scenario::{
+    Directive, Run, Scenario, format, parse_action, parse_run_action, warnings,
+};
 
 use crate::generate::scenario;
 
@@ -12,12 +17,27 @@ const BEFORE_SERVER: &str = "crash restart pause resume timeout campaign snapsho
     server -> <-> | log members voters learners transfer voter learner remove isolate name \
     partition by leader cut set link disk clock slow outline";
 
-/// Rewrites printed scenario text as people type it. `choices` picks among the spellings.
+const GENERATED_FOLDERS: [&str; 4] = ["target", "dist", "node_modules", "raftworks-failures"];
+
+/// Rewrites formatted scenario text as people type it. `choices` picks among the spellings.
 struct Typist<'a> {
     choices: std::iter::Cycle<std::slice::Iter<'a, usize>>,
+    /// The names that the scenario defines, which have only one spelling.
+    names: Vec<&'a str>,
 }
 
-impl Typist<'_> {
+impl<'a> Typist<'a> {
+    fn new(scenario: &'a Scenario, choices: &'a [usize]) -> Typist<'a> {
+        let mut names = Vec::new();
+        for step in &scenario.steps {
+            if let Directive::Name { name, .. } = &step.directive {
+                names.push(name.as_str());
+            }
+        }
+        let choices = choices.iter().cycle();
+        Typist { choices, names }
+    }
+
     fn pick<T: Copy>(&mut self, options: &[T]) -> T {
         options[self.choices.next().unwrap() % options.len()]
     }
@@ -55,7 +75,7 @@ impl Typist<'_> {
             let (open, close) = self.pick(&[('"', '"'), ('“', '”'), ('„', '“')]);
             return format!("{open}{text}{close}");
         }
-        if word.contains(['"', '=']) || matches!(word, "old" | "second-leader") {
+        if word.contains(['"', '=']) || self.names.contains(&word) {
             return word.to_owned();
         }
 
@@ -116,6 +136,7 @@ fn split_outside_strings(line: &str) -> Vec<&str> {
         c == ' ' && !quoted
     })
     .filter(|word| !word.is_empty())
+    .take_while(|word| !word.starts_with('#'))
     .collect()
 }
 
@@ -133,7 +154,7 @@ proptest! {
         line_end in prop::sample::select(vec!["\n", "\r\n", "\r"]),
     ) {
         let clean = scenario.to_string();
-        let mut typist = Typist { choices: choices.iter().cycle() };
+        let mut typist = Typist::new(&scenario, &choices);
         let typed: String = clean.lines().map(|line| typist.line(line) + line_end).collect();
 
         prop_assert_eq!(Scenario::parse(&typed), Ok(Scenario::parse(&clean).unwrap()), "{}", typed);
@@ -144,6 +165,70 @@ proptest! {
 
 fn parse(text: &str) -> Scenario {
     Scenario::parse(text).unwrap_or_else(|error| panic!("{text}: {error}"))
+}
+
+/// Returns the path and contents of every scenario file in the repository.
+fn all_scenario_files() -> Vec<(PathBuf, String)> {
+    let mut files = Vec::new();
+    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(folder).expect("the repository is readable") {
+            let entry = entry.expect("the repository is readable");
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if name.starts_with('.') || GENERATED_FOLDERS.contains(&&*name) {
+                continue;
+            }
+
+            let path = entry.path();
+            if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                folders.push(path);
+            } else if path.extension() == Some("raft".as_ref()) {
+                let text = fs::read_to_string(&path)
+                    .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+                files.push((path, text));
+            }
+        }
+    }
+    files
+}
+
+#[test]
+fn every_file_in_the_repository_means_the_same_when_respelled() {
+    let files = all_scenario_files();
+    assert!(files.len() > 200, "only {} files", files.len());
+
+    // A constant choice applies one spelling everywhere. The last list mixes them.
+    let all_choices: [&[usize]; 7] = [&[0], &[1], &[2], &[3], &[4], &[5], &[1, 0, 5, 2, 4, 4, 3]];
+    for (path, text) in files {
+        let scenario = parse(&text);
+        for choices in all_choices {
+            let mut typist = Typist::new(&scenario, choices);
+            let typed: String = text.lines().map(|line| typist.line(line) + "\n").collect();
+            assert_eq!(parse(&typed), scenario, "{}:\n{typed}", path.display());
+        }
+    }
+}
+
+#[test]
+fn a_number_before_a_unit_is_no_server() {
+    for (typed, clean) in [
+        ("slow 2 20 ms", "slow 2 20ms"),
+        ("slow S3 5 MS", "slow 3 5ms"),
+        ("slow all 10 ms", "slow all 10ms"),
+        ("slow 1 2 3 4 s", "slow 1 2 3 4s"),
+        ("slow with 3 1 min", "slow with 3 1min"),
+        (
+            "stall 3 5 \u{3bc}s points 0 to 9",
+            "stall 3 5us points 0 to 9",
+        ),
+        // A unit is still a valid name.
+        ("partition 1 2 ms | 3", "partition 1 2 ms | 3"),
+    ] {
+        let file = |action| format!("at 0s name 4 as ms\nat 1s {action}\n");
+        assert_eq!(parse(&file(typed)), parse(&file(clean)), "{typed}");
+        assert_eq!(format(&file(typed)), Ok(file(clean)));
+        assert_eq!(parse_action(typed), parse_action(clean));
+    }
 }
 
 #[test]

@@ -6,7 +6,8 @@ use raftworks_sim::notation::SELECTORS;
 use raftworks_sim::settings::MAX_SERVERS;
 
 use super::Parsed;
-use super::value::{is_name, number};
+use super::time::is_time_unit;
+use super::value::{is_digits, is_name, number};
 use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::lexer::{Role, TokenCursor};
 use crate::validate::ReferenceKind;
@@ -28,6 +29,13 @@ pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
 
 /// Returns whether the next word starts a selector other than a name.
 fn is_at_further_selector(line: &TokenCursor<'_>) -> bool {
+    // A number before a unit is a time, as in `slow 2 20 ms`.
+    let starts_time = line.peek_word().is_some_and(is_digits)
+        && line.peek_word_ahead(1).is_some_and(is_time_unit);
+    if starts_time {
+        return false;
+    }
+
     let keyword = line.peek_keyword();
     SELECTORS.iter().any(|(name, _)| *name == keyword)
         || is_at_unnamed_server(line)
