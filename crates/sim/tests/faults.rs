@@ -74,6 +74,24 @@ fn crash_loses_pending_writes() {
 }
 
 #[test]
+fn an_action_that_needs_a_leader_says_how_to_wait_for_one() {
+    let setup = "servers 3\nat 1s crash leader\nthen restart down\n";
+    for command in ["remove 1", "reconfigure 1 2", "readmit 1", "crash leader"] {
+        let mut run = run_to(setup, 1_010_000);
+        assert_eq!(
+            act(&mut run, command).expect(command).to_string(),
+            "there is no leader at this time; wait for one, for example with “then when commit”"
+        );
+    }
+
+    let mut run = run_to(&format!("{setup}then when commit remove 1\n"), 1_010_000);
+    step_until(&mut run, "the removal", |run| {
+        let kind = &run.world().event().kind;
+        matches!(kind, EventKind::Acted { skipped: None, .. }) && run.world().leader().is_some()
+    });
+}
+
+#[test]
 fn impossible_actions_are_recorded_as_skipped() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let nobody = |command: &str| {

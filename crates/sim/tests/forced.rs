@@ -8,6 +8,8 @@ use raftworks_check::Property;
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::ServerId;
 
+use crate::support::{act, run_to};
+
 const BASE_SCENARIO: &str = "\
 servers 6
 members 1 2 3 4 5
@@ -92,6 +94,24 @@ fn refused_reconfiguration_leaves_the_cluster_running() {
             .is_some_and(raftworks_sim::Host::is_up)
     );
     assert!(world.leader().is_some());
+}
+
+#[test]
+fn a_locked_out_server_is_replaced_as_the_refusal_says() {
+    let text = "servers 3\nat 1s crash 2 3\nat 1500ms force members 1 on 1\nat 2s restart 2\n";
+    let mut run = run_to(text, 3_000_000);
+    for command in ["add learner 2", "reconfigure 1 2", "force members 1 2 on 1"] {
+        assert_eq!(
+            act(&mut run, command).expect(command).to_string(),
+            "S2 was locked out and cannot rejoin; replace it with “add server”"
+        );
+    }
+
+    assert_eq!(act(&mut run, "add server"), None);
+    run.seek_time(raftworks_sim::Time(6_000_000));
+    let leader = run.world().host(ServerId(1)).expect("a host");
+    let members = leader.node().configuration().members().expect("members");
+    assert!(members.voters().contains(&ServerId(4)));
 }
 
 /// Server 2 has the write `x=2`, and server 1 does not.

@@ -86,6 +86,12 @@ impl fmt::Display for AdminRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             AdminRefusal::Transfer(refusal) => refusal.fmt(f),
+            AdminRefusal::Change(ChangeRefusal::Configuration(error))
+            | AdminRefusal::Members(error)
+                if matches!(error, ConfigurationError::LockedOut { .. }) =>
+            {
+                write!(f, "{error}; replace it with \u{201c}add server\u{201d}")
+            }
             AdminRefusal::Change(refusal) => refusal.fmt(f),
             AdminRefusal::Members(error) => error.fmt(f),
             AdminRefusal::Settings(error) => error.fmt(f),

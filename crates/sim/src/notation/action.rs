@@ -251,6 +251,11 @@ impl Display for Selector {
 impl Display for SkipReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
+            // An action such as `remove 1` goes to the leader without naming it.
+            SkipReason::NoMatch(Selector::Leader) => f.write_str(
+                "there is no leader at this time; wait for one, for example with \
+                 \u{201c}then when commit\u{201d}",
+            ),
             SkipReason::NoMatch(target) => {
                 write!(f, "\u{201c}{target}\u{201d} matches no server at this time")
             }
