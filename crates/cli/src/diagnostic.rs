@@ -88,10 +88,14 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
         expected => format!("expected {expected}"),
     };
 
-    // Call the word "unknown" only if it looks like a typo. Without a suggestion, it may be a valid
-    // word in the wrong place.
+    // Call the word "unknown" only if it looks like a typo. Without a suggestion, or with a whole
+    // line as one, it may be a valid word in the wrong place.
     let mistake = error.mistake();
-    let noun = if error.suggestion.is_some() && mistake.is_none() {
+    let suggests_word = error
+        .suggestion
+        .as_ref()
+        .is_some_and(|text| !text.contains(' '));
+    let noun = if suggests_word && mistake.is_none() {
         noun(&error.expected)
     } else {
         None

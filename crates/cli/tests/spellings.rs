@@ -48,6 +48,32 @@ fn an_error_shows_its_line_and_names_the_cause() {
 }
 
 #[test]
+fn a_first_try_gets_the_whole_form_of_each_line() {
+    let text = "crash leader\npre-vote on\nelection timeout 150-300ms\nat 1s loss 20%\n\
+        at 2s recover 3\nat 1s every 1s until 6s heal\nat 1s slow S3 5 ms\n";
+    let path = file("first-try.raft", text.as_bytes());
+
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(2));
+    assert_stderr_contains(&output, "^^^^^ expected a time before this word");
+    assert_stderr_contains(&output, "= help: did you mean \"at 1s crash leader\"?");
+
+    let output = raftworks(&["fmt", "--check", &path]);
+    for part in [
+        "did you mean \"option pre-vote on\"?",
+        "error: unexpected \"election\"",
+        "did you mean \"election-timeout 150-300ms\"?",
+        "did you mean \"at 1s set all -> all loss 20%\"?",
+        "error: unknown action \"recover\"",
+        "did you mean \"restart\"?",
+        "= help: to end it, add a “take-over” step",
+    ] {
+        assert_stderr_contains(&output, part);
+    }
+    assert_eq!(stderr(&output).matches("error: ").count(), 6);
+}
+
+#[test]
 fn run_points_out_a_semicolon_in_a_value() {
     let text = "servers 3\nuntil 2s\nat 500ms write x=1;\nexpect x=\"1;\" by 2s\n";
     let output = raftworks(&["run", &file("semicolon.raft", text.as_bytes())]);

@@ -23,7 +23,7 @@ pub struct ParseError {
     pub found: Option<String>,
     /// The input that the parser expected.
     pub expected: Expected,
-    /// A known word that is similar to `found`, if any.
+    /// A known word that is similar to `found`, or the whole line in a form that is valid.
     pub suggestion: Option<String>,
 }
 
@@ -70,13 +70,14 @@ pub(super) fn shorten(word: &str) -> String {
     notation::shorten(word, MAX_QUOTED_CHARS)
 }
 
-/// Terms used by other tools, each paired with the equivalent keyword.
-const SYNONYMS: [(&str, &str); 12] = [
+/// Terms used by other tools or elsewhere in a scenario, each paired with the equivalent keyword.
+const SYNONYMS: [(&str, &str); 18] = [
     ("kill", "crash"),
     ("stop", "crash"),
     ("shutdown", "crash"),
     ("start", "restart"),
     ("reboot", "restart"),
+    ("recover", "restart"),
     ("freeze", "pause"),
     ("disconnect", "isolate"),
     ("block", "cut"),
@@ -84,6 +85,11 @@ const SYNONYMS: [(&str, &str); 12] = [
     ("split", "partition"),
     ("join", "add"),
     ("nodes", "servers"),
+    ("put", "write"),
+    ("get", "read"),
+    ("caption", "say"),
+    ("option", "switch"),
+    ("link", "set"),
 ];
 
 /// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if about

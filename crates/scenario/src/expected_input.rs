@@ -13,6 +13,8 @@ use super::impossible_log::ImpossibleLog;
 pub enum Expected {
     /// A specific keyword or symbol.
     Word(&'static str),
+    /// These words before the keyword that was found, such as `option` before `pre-vote`.
+    Before(&'static str),
     /// At most one line that starts with this keyword.
     Once(&'static str),
     /// A syntactic element of the given kind.
@@ -108,6 +110,9 @@ syntax_elements! {
     EveryBeforeOutstanding: "\u{201c}every\u{201d} before \u{201c}outstanding\u{201d}",
     ReadsAndCas: "\u{201c}reads\u{201d} and \u{201c}cas\u{201d} percentages that add up to at most 100%",
     // Steps and expectations.
+    Schedule: "a time before this word, such as \u{201c}at 1s\u{201d}, \u{201c}when leader\u{201d} or \u{201c}then\u{201d}",
+    Unscheduled: "this word at the start of a line",
+    EndlessRepetition: "a repeating step without an end",
     Action: "an action",
     Directive: "an action or a caption",
     Trigger: "an event, such as leader or commit 3",
@@ -182,6 +187,7 @@ impl fmt::Display for Expected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Expected::Word(word) => write!(f, "\u{201c}{word}\u{201d}"),
+            Expected::Before(words) => write!(f, "\u{201c}{words}\u{201d} before this word"),
             Expected::Once(word) => write!(f, "only one \u{201c}{word}\u{201d} line"),
             Expected::Element(element) => f.write_str(element.description()),
             Expected::Within(limit, number) => {

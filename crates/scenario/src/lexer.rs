@@ -143,6 +143,21 @@ impl<'a> TokenCursor<'a> {
         self.tokens.get(self.next + 1).map(|lexeme| &lexeme.token)
     }
 
+    /// Returns the column of the next token, or the one after the last token.
+    pub(super) fn column(&self) -> u32 {
+        let next = self.tokens.get(self.next);
+        next.map_or(self.end, |lexeme| lexeme.column)
+    }
+
+    /// Returns the source text from the next token to the last.
+    pub(super) fn rest(&self) -> &'a str {
+        let Some(lexeme) = self.tokens.get(self.next) else {
+            return "";
+        };
+        let comment = self.comment.unwrap_or_default();
+        lexeme.rest[..lexeme.rest.len() - comment.len()].trim_end()
+    }
+
     /// Returns whether the next token is `keyword`.
     pub(super) fn is_at(&self, keyword: &str) -> bool {
         self.has_ahead(0, keyword)
@@ -357,7 +372,7 @@ impl<'a> TokenCursor<'a> {
         let found = self.tokens.get(self.next);
         ParseError {
             line: self.number,
-            column: found.map_or(self.end, |lexeme| lexeme.column),
+            column: self.column(),
             found: found.map(|lexeme| match &lexeme.token {
                 Token::Word(word) => shorten(word),
                 Token::Text(text) => shorten(text),

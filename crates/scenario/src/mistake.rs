@@ -23,6 +23,8 @@ pub enum Mistake {
     Semicolon,
     /// The line that opens or closes a code block in Markdown.
     Fence,
+    /// An end for a repeating step, as in `every 1s until 6s`.
+    EndOfRepetition,
 }
 
 impl Mistake {
@@ -54,6 +56,7 @@ impl Mistake {
                 return mistake.filter(|_| found.chars().all(is_invisible));
             }
             _ if matches!(mistake, Some(Mistake::Invisible(_))) => return mistake,
+            Expected::Element(Element::EndlessRepetition) => return Some(Mistake::EndOfRepetition),
             // A condition may start with a key.
             Expected::Element(Element::Condition) => return None,
             _ if found.ends_with(';') => return Some(Mistake::Semicolon),
@@ -95,6 +98,10 @@ impl fmt::Display for Mistake {
             Mistake::NoPercentSign => "the number needs % directly after it",
             Mistake::Semicolon => "remove the semicolon",
             Mistake::Fence => "remove this line, which is a Markdown code fence",
+            Mistake::EndOfRepetition => {
+                "to end it, add a \u{201c}take-over\u{201d} step below, timed between two rounds, \
+                 which cancels all pending steps above it"
+            }
         })
     }
 }

@@ -18,11 +18,13 @@
 //! - `expect` and `challenge`: expectations, and the goals and rules of a challenge.
 //! - `setting`: the setup. `option`, `client` and `picture` have a grammar of their own.
 //! - `time` and `value`: times, and other literals such as percentages.
+//! - `correction`: the whole form of a refused line whose keyword belongs elsewhere.
 
 mod action;
 mod attack;
 mod challenge;
 mod client;
+mod correction;
 mod expect;
 mod fault;
 mod link;
@@ -40,6 +42,7 @@ use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
 use action::{action, single_action};
+use correction::{LinesAbove, explain};
 use expect::expectation;
 use link::{is_two_way, way_back};
 use raftworks_sim::notation::DisplayMicros;
@@ -175,7 +178,13 @@ fn parse_with_names(text: &str, names: &[&str], max_errors: usize) -> (Scenario,
         match add_line(&mut scenario, &mut seen_settings, names, number, text) {
             Ok(found) => references.extend(found),
             Err(error) => {
-                errors.push(error);
+                let above = LinesAbove {
+                    scenario: &scenario,
+                    seen_settings: &seen_settings,
+                    names,
+                    references: &references,
+                };
+                errors.push(explain(error, text, &above));
                 // Record what the line meant to define, to avoid follow-up errors.
                 unparsed.extend(text.split_whitespace().next());
                 references.extend(recover_name(number, text));

@@ -21,15 +21,8 @@ use crate::validate::ReferenceKind;
 use crate::{Directive, RunCaption, ScenarioStep, Schedule, Trigger, TriggerKind};
 
 pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
-    let then = line.take_word("then");
-    let when = schedule(line)?;
-    let is_saved = matches!(when, Schedule::Saved { .. });
-    let delay_us = if !is_saved && line.take_word("after") {
-        time(line)?.0
-    } else {
-        0
-    };
-    let directive = if is_saved {
+    let (then, when, delay_us) = timing(line)?;
+    let directive = if matches!(when, Schedule::Saved { .. }) {
         if !then {
             line.suggest(["caption"]);
         }
@@ -45,6 +38,20 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
         delay_us,
         directive,
     })
+}
+
+/// Parses all that precedes a step's directive. Returns whether the step starts with `then`, its
+/// schedule, and its delay in microseconds.
+pub(super) fn timing(line: &mut TokenCursor<'_>) -> Parsed<(bool, Schedule, u64)> {
+    let then = line.take_word("then");
+    let when = schedule(line)?;
+    let is_saved = matches!(when, Schedule::Saved { .. });
+    let delay_us = if !is_saved && line.take_word("after") {
+        time(line)?.0
+    } else {
+        0
+    };
+    Ok((then, when, delay_us))
 }
 
 /// Returns whether `line` starts like `at 2s event 812 caption`.

@@ -24,3 +24,21 @@ pub fn editor_help() -> [(&'static str, &'static str); 2] {
         ("book/scenarios.html", t!("editor-help-reference")),
     ]
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::editor::editor;
+
+    #[test]
+    fn the_status_has_the_help_of_the_first_error() {
+        for (text, help) in [
+            ("crash leader", "did you mean “at 1s crash leader”?"),
+            ("pre-vote on", "did you mean “option pre-vote on”?"),
+            ("at 1s every 1s until 6s heal", "add a “take-over” step"),
+        ] {
+            let status = status(&editor(text));
+            assert!(status.contains(help), "{status}");
+        }
+    }
+}
