@@ -1,6 +1,6 @@
 //! Tests the latency of a client that is near one server, and far from the others.
 
-use crate::common::{file, json};
+use crate::common::{file, json, raftworks, stderr};
 
 /// Returns the latency in milliseconds of the last request in a cluster that S1 leads. Without other
 /// `lines`, it is 4 ms: one round trip to the leader, and one to a follower.
@@ -63,4 +63,45 @@ fn other_clients_keep_the_configured_latency() {
 fn a_client_is_as_far_from_an_added_leader_as_its_server() {
     let steps = "at 500ms set all <-> all latency 10ms; at 1s add server; at 3s transfer 4";
     assert_eq!(latency_ms(&format!("{AT_S3}; {steps}")), 40);
+}
+
+#[test]
+fn replacing_a_server_does_not_bring_the_regions_together() {
+    // S4 stands beside S1, so the two commit alone. The client is 40 ms from both.
+    let regions = "link 1 <-> 2 distance 30ms; link 1 2 <-> 3 distance 40ms";
+    for (steps, expected_ms) in [
+        ("", 144),
+        ("at 1s add server; at 3s remove 2", 84),
+        ("at 1s add server; at 2500ms remove 2; at 3s transfer 4", 84),
+        (
+            "at 1s add server; at 2500ms transfer 4; at 3500ms remove 1",
+            144,
+        ),
+    ] {
+        let lines = format!("{AT_S3}; {regions}; {steps}");
+        assert_eq!(latency_ms(&lines), expected_ms, "{steps}");
+    }
+}
+
+#[test]
+fn earlier_links_replay_differently_only_with_both_a_distance_and_an_added_server() {
+    for (link, differs) in [
+        (
+            "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Alink+1+%3C-%3E+2+3+distance+9ms%0Aat+1s+add+server%0A&seed=1&at=358&time=2000000&digest=ef9536f741cc5b27",
+            true,
+        ),
+        (
+            "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Alink+1+%3C-%3E+2+3+distance+9ms%0A&seed=1&at=282&time=2000000&digest=52d2c0942ec44044",
+            false,
+        ),
+        (
+            "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Aat+1s+add+server%0A&seed=1&at=362&time=2000000&digest=941317bf480f06b4",
+            false,
+        ),
+    ] {
+        let output = raftworks(&["run", "--link", link]);
+        assert!(output.status.success(), "{}", stderr(&output));
+        let has_notice = stderr(&output).contains("the replay differs from the original run");
+        assert_eq!(has_notice, differs, "{link}");
+    }
 }

@@ -100,6 +100,37 @@ fn distance_is_no_active_fault_and_outlasts_a_repair() {
 }
 
 #[test]
+fn an_added_server_stands_at_the_leader_or_else_at_the_lowest_running_voter() {
+    let cluster = format!("{CLUSTER}link 2 -> 3 distance 55ms\n");
+    for (steps, neighbor) in [
+        ("", 1),
+        ("at 1s transfer 3", 3),
+        ("at 1900ms crash 1", 2),
+        ("at 1900ms crash 1\nthen pause 2", 3),
+        ("at 1s remove 2\nat 1900ms crash 1", 3),
+        ("at 1900ms crash all", 1),
+    ] {
+        let run = run(&format!("{cluster}{steps}\nat 2s add server"), 1, 2_000);
+        let distance_us = |from, to| {
+            let link = run.world().link(ServerId(from), ServerId(to));
+            link.map_or(0, |link| link.distance_us)
+        };
+        for other in 1..=3 {
+            assert_eq!(
+                distance_us(4, other),
+                distance_us(neighbor, other),
+                "{steps}"
+            );
+            assert_eq!(
+                distance_us(other, 4),
+                distance_us(other, neighbor),
+                "{steps}"
+            );
+        }
+    }
+}
+
+#[test]
 fn only_a_link_line_takes_a_distance() {
     let offers_distance = |text| complete(text).words.contains(&"distance".to_owned());
     assert!(offers_distance("link 1 -> 2 loss 1% "));

@@ -92,20 +92,33 @@ impl Network {
     }
 
     /// Connects one more server. During a partition, it joins the largest side, preferring that of
-    /// the `leader`, so that it does not bridge the sides.
-    pub(crate) fn add_server(&mut self, cx: &Context, leader: Option<ServerId>) {
+    /// the `leader`, so that it does not bridge the sides. It is as far from every other server
+    /// as `neighbor` is.
+    pub(crate) fn add_server(
+        &mut self,
+        cx: &Context,
+        leader: Option<ServerId>,
+        neighbor: ServerId,
+    ) {
         let reachable = self.largest_side(leader);
         let others = self.server_ids();
 
         self.insert_links(cx, self.servers);
         self.servers += 1;
 
-        let new = Address::Server(ServerId(self.servers as u64));
+        let new = ServerId(self.servers as u64);
         for other in others {
             let is_cut = !reachable.contains(&other);
-            let other = Address::Server(other);
-            for (from, to) in [(new, other), (other, new)] {
-                self.link_mut(from, to).set_cut(is_cut);
+            let outgoing = (new, other, self.link(neighbor, other));
+            let incoming = (other, new, self.link(other, neighbor));
+            let directions = [outgoing, incoming]
+                .map(|(from, to, model)| (from, to, model.map_or(0, |link| link.distance_us)));
+
+            for (from, to, distance_us) in directions {
+                let [from, to] = [from, to].map(Address::Server);
+                let link = self.link_mut(from, to);
+                link.set_cut(is_cut);
+                link.distance_us = distance_us;
                 self.share_latency(cx, from, to);
             }
         }

@@ -23,7 +23,7 @@ use raftworks_core::{ChangeRefusal, ServerId, Time};
 
 use super::{World, new_host};
 use crate::AdminRefusal;
-use crate::action::{Action, Author, FailedPrecondition, MemberChange, SkipReason};
+use crate::action::{Action, Author, FailedPrecondition, MemberChange, Selector, SkipReason};
 use crate::event::EventKind;
 use crate::host::{Disk, Host};
 use crate::observer::Observer;
@@ -123,6 +123,19 @@ impl World {
         })
     }
 
+    /// Returns the server beside which a new one stands: the leader, or else the lowest running
+    /// voter, or else the lowest voter.
+    fn neighbor_of_new_server(&self) -> ServerId {
+        if let Some(leader) = self.leader() {
+            return leader;
+        }
+
+        let voters = self.resolve(&Selector::Voters);
+        let is_running = |voter: &&ServerId| self.host(**voter).is_some_and(Host::is_running);
+        let voter = voters.iter().find(is_running).or(voters.first());
+        voter.copied().unwrap_or(ServerId(1))
+    }
+
     /// Starts a new machine and hands it to the operator.
     pub(super) fn add_server(&mut self, observer: &mut dyn Observer) -> Result<(), SkipReason> {
         let server = self.next_server_id()?;
@@ -135,7 +148,8 @@ impl World {
         });
         settings.servers = server.0;
 
-        self.network.add_server(&self.cx, self.leader());
+        let neighbor = self.neighbor_of_new_server();
+        self.network.add_server(&self.cx, self.leader(), neighbor);
         let host = new_host(&self.cx, server, Disk::default());
         observer.on_host_added(&host, self.cx.now);
         self.hosts.push(host);
