@@ -494,6 +494,45 @@ fn the_longest_wait_has_its_time_its_client_and_the_faults_of_that_time() {
     );
 }
 
+/// Returns the start of the longest wait and the end of the first outage, in microseconds.
+fn wait_and_startup_us(scenario: &str) -> (u64, Option<u64>) {
+    let report = &explain_json(scenario)["explanation"];
+    let start_us = report["requests"]["longest_wait"]["start_us"].as_u64();
+    (start_us.unwrap(), report["outages"][0]["end_us"].as_u64())
+}
+
+#[test]
+fn the_wait_for_the_first_leader_does_not_hide_an_incident() {
+    // A long request timeout also delays the retry after the first election.
+    for client in ["pause 50ms", "pause 50ms timeout 8s", "every 100ms"] {
+        let (start_us, _) = wait_and_startup_us(&format!(
+            "servers 3; until 12s; election-timeout 1s..2s; heartbeat 100ms; client {client}; \
+             at 6s disk followers latency 1s; at 6500ms disk followers ok"
+        ));
+        assert!(
+            (5_900_000..6_500_000).contains(&start_us),
+            "{client}: {start_us}"
+        );
+    }
+}
+
+#[test]
+fn the_wait_for_the_first_leader_is_reported_if_there_is_no_other() {
+    let (start_us, startup_us) = wait_and_startup_us("servers 3; until 3s; at 10ms write x=1");
+    assert!(start_us == 10_000 && startup_us > Some(100_000));
+
+    let leaderless = "servers 3; until 3s; at 0s crash 1 2; at 10ms write x=1";
+    assert_eq!(wait_and_startup_us(leaderless), (10_000, None));
+}
+
+#[test]
+fn a_request_that_is_stuck_since_startup_waits_from_the_first_leader_on() {
+    let (start_us, startup_us) = wait_and_startup_us(
+        "servers 3; until 3s; client pause 50ms; client near 3 pause 10ms; at 0s isolate 3",
+    );
+    assert_eq!(Some(start_us), startup_us);
+}
+
 mod slow {
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Measures how much an action, such as crashing a server, disrupts the cluster: how long it had
 //! no working leader, and how long requests waited.
 
+use raftworks_check::OperationRecord;
 use raftworks_check::downtime::{Downtime, Outage};
-use raftworks_check::{History, OperationRecord};
 use raftworks_sim::{ClientId, Event, Time};
 
 use super::replicas::ReplicaComparison;
@@ -54,7 +54,8 @@ pub struct RequestSummary {
     pub pending: usize,
     /// Number of the run's oldest requests that the history has evicted. Most are not counted.
     pub evicted: u64,
-    /// The longest wait, or `None` if there was no request.
+    /// The longest wait, or `None` if there was no request. It is a wait for the first working
+    /// leader only if there was no other.
     pub longest_wait: Option<Wait>,
 }
 
@@ -63,25 +64,62 @@ pub struct RequestSummary {
 pub struct Wait {
     /// The client that waited.
     pub client: ClientId,
-    /// The time at which it first sent the request.
+    /// The time at which it first sent the request. For a request that was stuck long after
+    /// startup, the time at which the first leader was working.
     pub start: Time,
     /// The length in microseconds.
     pub length_us: u64,
     /// Whether the request is still pending, or the history may have evicted a longer wait.
     pub is_lower_bound: bool,
+    /// Whether the request only waited for the first working leader.
+    pub is_startup: bool,
+}
+
+impl Wait {
+    /// Measures the wait of a request. If it is pending, it has waited until `now`.
+    fn new(record: &OperationRecord, world: &ScenarioWorld, now: Time) -> Wait {
+        let ended = record.ended();
+        let end = ended.map_or(now, |end| end.time);
+        let start = start_after_startup(record, end, world);
+        let counted_from = start.unwrap_or(record.invoked.time);
+        Wait {
+            client: record.client,
+            start: counted_from,
+            length_us: end.0.saturating_sub(counted_from.0),
+            is_lower_bound: ended.is_none(),
+            is_startup: start.is_none(),
+        }
+    }
+}
+
+/// Returns the time from which a request that waited until `end` no longer waited for the first
+/// working leader, or `None` if it waited for nothing else.
+fn start_after_startup(record: &OperationRecord, end: Time, world: &ScenarioWorld) -> Option<Time> {
+    let startup_end = world.downtime()?.outages().next()?.end?;
+    if record.invoked.time >= startup_end {
+        return Some(record.invoked.time);
+    }
+
+    // A client notices the leader only when it retries, which it does within its timeout.
+    let client = world.clients().get(record.client.0 as usize)?;
+    if end <= startup_end.after_us(client.settings().timeout_us) {
+        return None;
+    }
+    Some(startup_end)
 }
 
 impl RequestSummary {
     /// Sums up the requests that had not ended before `first_event`. Pending ones have waited
     /// until `now`.
-    fn new(history: &History, first_event: u64, now: Time) -> RequestSummary {
+    fn new(world: &ScenarioWorld, first_event: u64, now: Time) -> RequestSummary {
+        let history = world.history();
         let mut summary = RequestSummary {
             evicted: history.evicted(),
             ..RequestSummary::default()
         };
         for record in history.remembered() {
             if record.ended().is_none_or(|end| end.event >= first_event) {
-                summary.add(record, now);
+                summary.add(record, world, now);
             }
         }
 
@@ -91,23 +129,16 @@ impl RequestSummary {
         summary
     }
 
-    /// Counts one more request. If it is pending, it has waited until `now`.
-    pub fn add(&mut self, record: &OperationRecord, now: Time) {
-        let ended = record.ended();
-        match ended {
+    /// Counts one more request of `world`. If it is pending, it has waited until `now`.
+    pub fn add(&mut self, record: &OperationRecord, world: &ScenarioWorld, now: Time) {
+        match record.ended() {
             Some(_) if record.returned().is_some() => self.answered += 1,
             Some(_) => self.abandoned += 1,
             None => self.pending += 1,
         }
 
-        let start = record.invoked.time;
-        let wait = Wait {
-            client: record.client,
-            start,
-            length_us: ended.map_or(now, |end| end.time).0.saturating_sub(start.0),
-            is_lower_bound: ended.is_none(),
-        };
-        let rank = |wait: Wait| (wait.length_us, wait.is_lower_bound);
+        let wait = Wait::new(record, world, now);
+        let rank = |wait: Wait| (!wait.is_startup, wait.length_us, wait.is_lower_bound);
         if self
             .longest_wait
             .is_none_or(|other| rank(wait) > rank(other))
@@ -137,7 +168,7 @@ impl ImpactReport {
             until,
             outages,
             replicas: ReplicaComparison::new(world),
-            requests: RequestSummary::new(world.history(), action.event, until),
+            requests: RequestSummary::new(world, action.event, until),
         }
     }
 

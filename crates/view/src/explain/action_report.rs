@@ -314,6 +314,22 @@ mod tests {
     }
 
     #[test]
+    fn the_wait_for_the_first_leader_is_left_out() {
+        let text = "servers 3\nelection-timeout 1s..2s\nclient pause 50ms\n";
+        let mut run = run_of(text, 100_000);
+        run.act(Time(100_000), parse_action("disk 3 latency 9ms").unwrap());
+        run.seek_time(Time(900_000));
+        assert_eq!(values_at(&run, Time(900_000))[WAIT], "at least 850 ms");
+
+        run.seek_time(Time(5_000_000));
+        let wait = &values_at(&run, Time(5_000_000))[WAIT];
+        assert!(
+            wait.ends_with(" ms") && wait.len() == "50 ms".len(),
+            "{wait}"
+        );
+    }
+
+    #[test]
     fn harmless_action_has_no_downtime() {
         let reporter = ActionReporter::default();
         let mut run = run_of("servers 3\nat 1s crash leader\n", 3_000_000);

@@ -120,7 +120,7 @@ impl RunHistory {
         self.observe_leaders(world);
         self.observe_snapshots(world);
         for record in world.history().just_forgotten() {
-            self.evicted_requests.add(record, world.now());
+            self.evicted_requests.add(record, world, world.now());
         }
     }
 
@@ -129,7 +129,7 @@ impl RunHistory {
     pub fn requests(&self, world: &ScenarioWorld, end: Time) -> RequestSummary {
         let mut requests = self.evicted_requests;
         for record in world.history().remembered() {
-            requests.add(record, end);
+            requests.add(record, world, end);
         }
         requests
     }

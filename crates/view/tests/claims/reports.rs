@@ -17,21 +17,38 @@ use super::status::{available_voters, current_configurations, stores_writes};
 pub(crate) struct Waits {
     /// The start of each request in flight, by client and sequence number.
     pending: BTreeMap<(ClientId, u64), Time>,
+    /// The time at which a leader was first working.
+    startup_end: Option<Time>,
     longest_us: u64,
+    /// The longest wait, without those for the first working leader.
+    longest_after_startup_us: Option<u64>,
 }
 
 impl Waits {
     pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
-        let before = std::mem::take(&mut self.pending);
-        if let Some(oldest) = before.values().min() {
-            self.longest_us = self.longest_us.max(world.now().0 - oldest.0);
+        let now = world.now();
+        if world.downtime().unwrap().outage_start().is_none() {
+            self.startup_end.get_or_insert(now);
         }
 
+        let before = std::mem::take(&mut self.pending);
         for client in world.clients() {
             for operation in client.in_flight() {
                 let key = (client.id(), operation.invocation.sequence());
-                let start = before.get(&key).copied().unwrap_or(world.now());
+                let start = before.get(&key).copied().unwrap_or(now);
                 self.pending.insert(key, start);
+            }
+        }
+
+        for (&(client, _), &start) in before.iter().chain(&self.pending) {
+            self.longest_us = self.longest_us.max(now.0 - start.0);
+
+            let timeout_us = world.clients()[client.0 as usize].settings().timeout_us;
+            if let Some(startup_end) = self.startup_end
+                && (start >= startup_end || now.0 > startup_end.0 + timeout_us)
+            {
+                let wait_us = now.0 - start.max(startup_end).0;
+                self.longest_after_startup_us = self.longest_after_startup_us.max(Some(wait_us));
             }
         }
     }
@@ -48,7 +65,7 @@ pub(crate) fn check(world: &ScenarioWorld, waits: &Waits, tally: &mut Tally) {
         .map_or(0, |wait| wait.length_us);
     tally.check(
         &format_args!("Wait of {wait_us}us"),
-        wait_us == waits.longest_us,
+        wait_us == waits.longest_after_startup_us.unwrap_or(waits.longest_us),
     );
 
     // The clients keep their own counts, apart from the history.
