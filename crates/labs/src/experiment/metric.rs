@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use super::Trial;
 use super::no_measurement::Milestones;
 use super::outage::{failovers, is_at_event_limit, run_to_end, trial_scenario, workload_start_us};
-use super::statistics::Statistic;
+use super::skipped::SkippedRequests;
+use super::statistics::{Sample, Statistic};
 
 /// A quantity that is measured in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -58,6 +59,18 @@ impl Metric {
         }
     }
 
+    /// Pools the values of some trials, and withholds the statistics that
+    /// [skipped requests](super::skipped) could change.
+    pub fn sample(self, trials: &[Trial]) -> Sample {
+        let sample = Sample::of(trials);
+        let skipped = Trial::skipped_in(trials);
+        match self {
+            Metric::Latency => sample.withhold_above(skipped.sent_share()),
+            Metric::Throughput if !skipped.offered_the_load() => sample.withhold_all(),
+            Metric::Throughput | Metric::Failover => sample,
+        }
+    }
+
     /// Runs a scenario once and measures the metric.
     pub(super) fn measure(self, scenario: &Scenario, seed: u64) -> Trial {
         let scenario = trial_scenario(scenario, seed);
@@ -75,6 +88,7 @@ impl Metric {
         }
 
         let seconds = end_of(&world).0.saturating_sub(start_us).max(1) as f64 / 1e6;
+        let skipped = SkippedRequests::new(&world, requests.sent);
         let values = match self {
             Metric::Failover => failovers(&world).into_iter().map(to_ms).collect(),
             Metric::Latency => requests.into_latencies_ms(end_of(&world)),
@@ -84,6 +98,7 @@ impl Metric {
             values,
             seconds,
             reached,
+            skipped,
             event_limit_at_us: is_at_event_limit(&world).then(|| world.now().0),
         }
     }
@@ -100,6 +115,8 @@ fn end_of(world: &ScenarioWorld) -> Time {
 /// The outcomes of a run's requests. They outlast the history, which evicts its oldest records.
 #[derive(Default)]
 struct Requests {
+    /// Number of requests, whatever their outcome.
+    sent: u64,
     /// Number of requests that succeeded once the clients had started.
     completed: u64,
     /// The latency of each request that has ended. Kept only for [`Metric::Latency`].
@@ -112,6 +129,7 @@ struct Requests {
 
 impl Requests {
     fn add(&mut self, record: &OperationRecord, metric: Metric, start_us: u64) {
+        self.sent += 1;
         let latency_us = match record.status {
             OperationStatus::Pending => return self.pending.push(record.invoked.time),
             OperationStatus::Completed { at, .. } => {
@@ -147,7 +165,6 @@ pub(super) fn to_ms(us: Option<u64>) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::statistics::Sample;
     use crate::experiment::variant::ScenarioVariant;
 
     #[test]

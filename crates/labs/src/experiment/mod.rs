@@ -32,6 +32,7 @@ pub mod no_measurement;
 pub mod outage;
 mod runner;
 mod series;
+pub mod skipped;
 pub mod statistics;
 pub mod variant;
 

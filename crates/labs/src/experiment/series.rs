@@ -11,6 +11,7 @@ use super::idle_cluster::{crash_leader, watch_leader};
 use super::metric::{Metric, to_ms};
 use super::no_measurement::Milestones;
 use super::outage::{ElectionEnd, first_election, heartbeat_phase};
+use super::skipped::SkippedRequests;
 
 /// The measurement that is taken in a trial.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
@@ -42,11 +43,18 @@ pub struct Trial {
     pub(crate) seconds: f64,
     /// The progress of a run that measured a [`Metric`].
     pub(super) reached: Milestones,
+    /// The requests that the clients of such a run skipped.
+    pub(super) skipped: SkippedRequests,
     /// The time at which such a run reached the limit on its events. The values end there.
     pub event_limit_at_us: Option<u64>,
 }
 
 impl Trial {
+    /// Sums up the requests that the clients of some trials skipped.
+    pub(crate) fn skipped_in(trials: &[Trial]) -> SkippedRequests {
+        trials.iter().map(|trial| trial.skipped).sum()
+    }
+
     fn single(value: f64) -> Trial {
         Trial {
             values: vec![value],

@@ -46,6 +46,8 @@ pub struct Sample {
     runs: Vec<u32>,
     /// The number of runs, including those without values.
     run_count: usize,
+    /// The fraction above which quantiles are withheld. Below 1, so is the mean.
+    highest_quantile: f64,
 }
 
 impl Sample {
@@ -69,6 +71,29 @@ impl Sample {
             values,
             runs,
             run_count,
+            highest_quantile: 1.0,
+        }
+    }
+
+    /// Withholds the quantiles above `fraction` and, unless that is 1, the mean. A withheld
+    /// statistic is NaN, and so are its confidence interval and its ratios.
+    #[must_use]
+    pub fn withhold_above(mut self, fraction: f64) -> Sample {
+        self.highest_quantile = self.highest_quantile.min(fraction);
+        self
+    }
+
+    /// Withholds every statistic.
+    #[must_use]
+    pub fn withhold_all(self) -> Sample {
+        self.withhold_above(f64::NEG_INFINITY)
+    }
+
+    /// Returns whether a statistic is [withheld](Self::withhold_above).
+    pub fn withholds(&self, statistic: Statistic) -> bool {
+        match statistic {
+            Statistic::Mean => self.highest_quantile < 1.0,
+            Statistic::Quantile(fraction) => self.highest_quantile < fraction,
         }
     }
 
@@ -103,19 +128,28 @@ impl Sample {
 
     /// Returns the nearest-rank quantile for a fraction from 0 to 1, or NaN if the sample is empty.
     pub fn quantile(&self, fraction: f64) -> f64 {
+        if self.withholds(Statistic::Quantile(fraction)) {
+            return f64::NAN;
+        }
+
         let rank = (fraction * self.values.len() as f64).ceil() - 1.0;
         let last = self.values.len().saturating_sub(1);
         let value = self.values.get((rank.max(0.0) as usize).min(last));
         value.copied().unwrap_or(f64::NAN)
     }
 
-    /// Returns the 99th percentile, or `None` with fewer than [`MIN_VALUES_FOR_P99`] values.
+    /// Returns the 99th percentile, or `None` if it is withheld or there are fewer than
+    /// [`MIN_VALUES_FOR_P99`] values.
     pub fn p99(&self) -> Option<f64> {
-        (self.values.len() >= MIN_VALUES_FOR_P99).then(|| self.quantile(0.99))
+        let p99 = self.quantile(0.99);
+        (self.values.len() >= MIN_VALUES_FOR_P99 && !p99.is_nan()).then_some(p99)
     }
 
     /// Returns the mean, or NaN if the sample is empty.
     pub fn mean(&self) -> f64 {
+        if self.withholds(Statistic::Mean) {
+            return f64::NAN;
+        }
         self.values.iter().sum::<f64>() / self.values.len() as f64
     }
 
@@ -130,6 +164,9 @@ impl Sample {
     /// Returns the 95% confidence interval of a statistic, or NaNs if fewer than [`MIN_RUNS`] runs
     /// have values.
     pub fn confidence_interval(&self, statistic: Statistic) -> (f64, f64) {
+        if self.withholds(statistic) {
+            return (f64::NAN, f64::NAN);
+        }
         bootstrap_interval(self.run_count, self.measured_run_count(), |weights| {
             self.weighted(statistic, weights)
         })
@@ -169,6 +206,13 @@ impl Sample {
 
     /// Divides a statistic by that of a baseline that was measured with the same seeds.
     pub fn ratio_to(&self, baseline: &Sample, statistic: Statistic) -> Ratio {
+        if self.withholds(statistic) || baseline.withholds(statistic) {
+            return Ratio {
+                value: f64::NAN,
+                interval: (f64::NAN, f64::NAN),
+            };
+        }
+
         // Two zeros or two infinite values do not differ.
         let divide = |a: f64, b: f64| if a.total_cmp(&b).is_eq() { 1.0 } else { a / b };
         let run_count = self.run_count.min(baseline.run_count);

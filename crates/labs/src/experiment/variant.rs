@@ -2,12 +2,17 @@
 //! compare them. A *sweep*, such as `latency 1ms,5ms,20ms`, creates one variant for each value.
 //!
 //! Overrides are lines in the scenario language, separated by semicolons.
+//!
+//! In every variant, an open-loop client without `outstanding` gets the highest limit, so that it
+//! rarely [skips a request](super::skipped).
 
 use std::sync::Arc;
 
 use raftworks_scenario::{
     CLIENT_CLAUSES, Expected, ParseError, Scenario, is_time_unit, lines, respell,
 };
+
+use super::skipped::MAX_OUTSTANDING;
 
 /// A scenario with some settings overridden.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,6 +33,14 @@ pub struct OverrideError {
 }
 
 impl ScenarioVariant {
+    /// Creates the variant without overrides. `scenario` must have been parsed from `text`.
+    pub fn baseline(scenario: Scenario, text: &str) -> ScenarioVariant {
+        ScenarioVariant {
+            name: "baseline".to_owned(),
+            scenario: Arc::new(raise_default_limits(scenario, text)),
+        }
+    }
+
     /// Applies overrides to a scenario's text. A statement that may occur only once replaces the
     /// scenario's own, a client replaces the most similar client, and any other line is appended.
     pub fn new(text: &str, overrides: &str) -> Result<ScenarioVariant, OverrideError> {
@@ -74,9 +87,22 @@ fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenari
         match overridden_line(&lines, &combined) {
             // Blank the line, because removing it would change the line numbers in errors.
             Some(index) => lines[index] = "",
-            None => return Scenario::parse(&combined),
+            None => return Ok(raise_default_limits(Scenario::parse(&combined)?, &combined)),
         }
     }
+}
+
+/// Gives the highest limit to each open-loop client whose line in `text` sets none. A parsed
+/// scenario does not tell the default limit from an explicit one.
+fn raise_default_limits(mut scenario: Scenario, text: &str) -> Scenario {
+    let client_lines = lines(text).map(respell).filter(|line| is_client(line));
+    for (client, line) in scenario.cluster.clients.iter_mut().zip(client_lines) {
+        let is_explicit = line.split_whitespace().any(|word| word == "outstanding");
+        if client.open_loop_limit.is_some() && !is_explicit {
+            client.open_loop_limit = Some(MAX_OUTSTANDING);
+        }
+    }
+    scenario
 }
 
 fn overridden_line(lines: &[&str], combined: &str) -> Option<usize> {
@@ -279,8 +305,22 @@ mod tests {
         let text = "client near 1 every 4ms\nclient near 2 every 9ms\n";
         let sweep = SweepParameter::parse("client near 2 every 4ms,9ms,1ms").unwrap();
         for (value, variant) in sweep.values.iter().zip(sweep.variants(text).unwrap()) {
-            let expected = Scenario::parse(&text.replace("9ms", value)).unwrap();
-            assert_eq!(*variant.scenario, expected);
+            let expected = ScenarioVariant::new(&text.replace("9ms", value), "").unwrap();
+            assert_eq!(variant.scenario, expected.scenario);
+        }
+    }
+
+    #[test]
+    fn only_a_client_without_a_limit_gets_the_highest() {
+        let text = "title \"client every 1ms\"\nclient#closed loop\nclient every 1ms # outstanding 4\n\
+                    at 1s write x=1 from client 1\n  CLIENT Every 2 ms Outstanding 8\rclient every 3ms\n";
+        let baseline = ScenarioVariant::baseline(Scenario::parse(text).unwrap(), text);
+        let compared = ScenarioVariant::new(text, "disk 1ms").unwrap();
+
+        for variant in [baseline, compared] {
+            let clients = variant.scenario.cluster.clients.iter();
+            let limits: Vec<_> = clients.map(|client| client.open_loop_limit).collect();
+            assert_eq!(limits, [None, Some(1_000), Some(8), Some(1_000)]);
         }
     }
 
@@ -294,7 +334,7 @@ mod tests {
             (
                 "pause 9ms reads 5% stale # near 2",
                 "every 1ms,2ms",
-                "every 1ms reads 5% stale",
+                "every 1ms outstanding 1000 reads 5% stale",
             ),
         ] {
             let sweep = SweepParameter::parse(&format!("client {swept}")).unwrap();

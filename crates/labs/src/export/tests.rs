@@ -241,7 +241,10 @@ fn assert_latencies(answer: &Answer) -> Csv {
         let shown: Vec<String> = table
             .rows
             .iter()
-            .map(|row| row[index].replace('∞', "–"))
+            .map(|row| match &*row[index] {
+                "∞" | "saturated" | "not offered" => "–".to_owned(),
+                cell => cell.to_owned(),
+            })
             .collect();
         assert_eq!(saved, shown, "{heading}");
     }
@@ -271,6 +274,62 @@ fn the_load_files_have_every_rate_and_the_confidence_band() {
         &chart,
         &["Write latency by load", &answer.headline, "The band"],
     );
+}
+
+/// Asserts that exactly the `flagged` points have no latency, and are marked everywhere.
+fn assert_flagged(query: &str, [label, column, symbol]: [&str; 3], flagged: &[bool]) -> Csv {
+    let answer = answer(&performance::form(), query, 3);
+    let csv = assert_latencies(&answer);
+    let chart = answer.chart.as_ref().unwrap();
+
+    let ones: Vec<f64> = flagged.iter().copied().map(f64::from).collect();
+    assert_eq!(csv.column(column), ones, "{query}");
+    for (index, &is_flagged) in flagged.iter().enumerate() {
+        let row = &answer.tables[0].rows[index];
+        assert_eq!(row[2..] == [label; 2], is_flagged, "{row:?}");
+        assert_eq!(csv.column("p50 (ms)")[index].is_nan(), is_flagged);
+        for heading in ["p99 (ms)", "p50 CI low (ms)", "p50 CI high (ms)"] {
+            assert!(!is_flagged || csv.column(heading)[index].is_nan());
+        }
+    }
+
+    let count = flagged.iter().filter(|is_flagged| **is_flagged).count();
+    for svg in [chart.draw(SIZE).drawing, chart.to_svg("light")] {
+        assert_eq!(svg.matches(&format!(">{symbol}<")).count(), count, "{svg}");
+    }
+    let mut details = answer.details.iter();
+    let reason = details.find(|sentence| sentence.contains("has no latency"));
+    assert_states(chart, &[&format!("{symbol} {label}"), reason.unwrap()]);
+    csv
+}
+
+#[test]
+fn saturated_points_are_marked_and_have_no_latency() {
+    let saturated = ["saturated", "Saturated (1 = yes)", "\u{d7}"];
+
+    // The capacity is 50 entries per second.
+    let flagged =
+        [10, 20, 30, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000].map(|rate| rate >= 50);
+    let csv = assert_flagged("apply=20ms&load=30", saturated, &flagged);
+    let throughput = csv.column("Throughput (requests/s)");
+    assert!(
+        throughput[4..]
+            .iter()
+            .all(|rate| (45.0..=50.0).contains(rate)),
+        "{throughput:?}"
+    );
+
+    assert_flagged("vary=apply&load=500", saturated, &[false, false, true]);
+    let unordered = "vary=apply&load=500&applies=1ms,4ms,100us";
+    assert_flagged(unordered, saturated, &[false, true, false]);
+}
+
+#[test]
+fn a_load_that_was_not_offered_is_marked_and_has_no_figures() {
+    let query = "apply=10us&load=4000&vary=round-trip&round-trips=2ms,150ms";
+    let not_offered = ["not offered", "Not offered (1 = yes)", "?"];
+    let csv = assert_flagged(query, not_offered, &[false, true]);
+    assert!(csv.column("Throughput (requests/s)")[1].is_nan());
 }
 
 #[test]

@@ -8,11 +8,12 @@ use raftworks_scenario::Scenario;
 
 use super::bottleneck::{Cost, Speedup, halved_costs};
 use crate::experiment::charts::{
-    AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, distribution_chart, sweep_chart,
+    AxisUnit, CdfCurve, Chart, ChartSize, PointFlag, SweepPoint, distribution_chart, sweep_chart,
 };
 use crate::experiment::labels::metric_labels;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
+use crate::experiment::skipped::SkippedRequests;
 use crate::experiment::statistics::{Ratio, Sample};
 use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{Probe, Series, Trial};
@@ -38,6 +39,8 @@ pub struct BenchmarkReport {
     pub benchmark: Benchmark,
     /// The values of each variant.
     pub samples: Vec<Sample>,
+    /// The requests that the clients of each variant skipped.
+    pub skipped: Vec<SkippedRequests>,
     /// The effect of halving each cost, the greatest gain first. Only the latency or throughput of
     /// a single variant has them.
     pub speedups: Vec<Speedup>,
@@ -76,9 +79,11 @@ impl Benchmark {
     pub fn report(&self, results: &[Vec<Trial>]) -> BenchmarkReport {
         let (measured, halved) = results.split_at(self.variants.len());
         let mut samples = Vec::new();
+        let mut skipped = Vec::new();
         let mut failures = Vec::new();
         for (variant, trials) in self.variants.iter().zip(measured) {
-            samples.push(Sample::of(trials));
+            samples.push(self.metric.sample(trials));
+            skipped.push(Trial::skipped_in(trials));
             failures.push(NoMeasurement::find(&variant.scenario, self.metric, trials));
         }
 
@@ -90,6 +95,7 @@ impl Benchmark {
         BenchmarkReport {
             benchmark: self.clone(),
             samples,
+            skipped,
             speedups,
             failures,
         }
@@ -108,8 +114,8 @@ impl Benchmark {
 
         let mut speedups = Vec::new();
         for ((cost, _), trials) in self.halved_costs().into_iter().zip(results) {
-            let after = Sample::of(trials).get(statistic);
-            if !after.is_nan() {
+            let after = self.metric.sample(trials).get(statistic);
+            if !before.is_nan() && !after.is_nan() {
                 speedups.push(Speedup {
                     cost,
                     before,
@@ -139,9 +145,23 @@ impl BenchmarkReport {
         Some(sample.ratio_to(baseline, self.benchmark.metric.statistic()))
     }
 
-    /// Returns whether every variant measured nothing.
+    /// Returns whether no variant has a result, because it measured nothing or the metric's
+    /// statistic is withheld.
     pub fn measured_nothing(&self) -> bool {
-        self.failures.iter().all(Option::is_some)
+        let statistic = self.benchmark.metric.statistic();
+        let mut variants = self.failures.iter().zip(&self.samples);
+        variants.all(|(failure, sample)| failure.is_some() || sample.withholds(statistic))
+    }
+
+    /// Says why statistics of a variant are withheld and what to change, if any are.
+    pub fn describe_withheld(&self, index: usize) -> Option<String> {
+        let skipped = self.skipped[index];
+        let reason = match self.benchmark.metric {
+            Metric::Failover => return None,
+            Metric::Latency => skipped.describe_latency()?,
+            Metric::Throughput => skipped.describe_throughput()?,
+        };
+        Some(format!("{reason} {}", skipped.advice()))
     }
 
     /// Describes a variant whose statistics cover only some of its runs.
@@ -165,9 +185,12 @@ impl BenchmarkReport {
 
         // The values need not be numbers, so they are spaced evenly.
         let mut points = Vec::new();
-        for (value, sample) in parameter.values.iter().zip(&self.samples) {
-            let x = points.len() as f64;
-            points.push(SweepPoint::new(value.clone(), x, metric, sample));
+        for (index, (value, sample)) in parameter.values.iter().zip(&self.samples).enumerate() {
+            let mut point = SweepPoint::new(value.clone(), index as f64, metric, sample);
+            if metric.needs_requests() && !self.skipped[index].offered_the_load() {
+                point.flag = Some(PointFlag::NotOffered);
+            }
+            points.push(point);
         }
 
         let (quantity, _) = metric_labels(metric);

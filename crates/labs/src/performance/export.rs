@@ -1,7 +1,7 @@
 //! The charts of the performance lab, with the text and the data that are saved with them.
 
 use super::load_test::LoadReport;
-use crate::experiment::charts::{AxisUnit, SweepPoint, sweep_chart};
+use crate::experiment::charts::{AxisUnit, PointFlag, SweepPoint, sweep_chart};
 use crate::export::{ChartInput, Column, DataTable, LabChart, SlideText};
 use crate::t;
 
@@ -76,7 +76,8 @@ pub(super) fn setting_chart(label: &'static str, results: Vec<SweepResult>) -> L
     }
 }
 
-fn statistics(point: &SweepPoint, throughput: f64) -> [Column; 5] {
+fn statistics(point: &SweepPoint, throughput: f64) -> [Column; 7] {
+    let has_flag = |flag| f64::from(point.flag == Some(flag));
     let (low_ms, high_ms) = point.interval;
     [
         Column::new(t!("experiment-measures-throughput"), throughput),
@@ -84,10 +85,20 @@ fn statistics(point: &SweepPoint, throughput: f64) -> [Column; 5] {
         Column::new(t!("heading-p99"), point.p99.unwrap_or(f64::NAN)),
         Column::new(t!("column-p50-low"), low_ms),
         Column::new(t!("column-p50-high"), high_ms),
+        Column::new(t!("column-saturated"), has_flag(PointFlag::Saturated)),
+        Column::new(t!("column-not-offered"), has_flag(PointFlag::NotOffered)),
     ]
 }
 
-/// Explains the marks that have no label in the chart.
+/// Explains why the flagged ones among `points` have no latency.
+pub(super) fn explain_flags(points: &[SweepPoint]) -> impl Iterator<Item = &'static str> {
+    PointFlag::among(points).map(|flag| match flag {
+        PointFlag::Saturated => t!("performance-legend-saturated"),
+        PointFlag::NotOffered => t!("performance-legend-not-offered"),
+    })
+}
+
+/// Explains the marks in the chart.
 fn legend(points: &[SweepPoint]) -> Vec<&'static str> {
     let mut legend = vec![t!("performance-legend-median")];
 
@@ -96,5 +107,6 @@ fn legend(points: &[SweepPoint]) -> Vec<&'static str> {
     if intervals.count() > 1 {
         legend.push(t!("performance-legend-band"));
     }
+    legend.extend(explain_flags(points));
     legend
 }

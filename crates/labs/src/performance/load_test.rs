@@ -8,11 +8,12 @@ use std::sync::Arc;
 use raftworks_scenario::Scenario;
 use raftworks_sim::DelayDistribution;
 
+use super::load_level::{LoadLevel, Overload};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
-use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
-use crate::experiment::statistics::{MIN_VALUES_FOR_P99, Sample};
+use crate::experiment::skipped::MAX_OUTSTANDING;
+use crate::experiment::statistics::MIN_VALUES_FOR_P99;
 use crate::experiment::{Probe, Series, Trial};
 use crate::t;
 
@@ -20,10 +21,6 @@ use crate::t;
 pub(super) const RATES: [u64; 10] = [10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 /// The factor by which the median latency below the knee may exceed that of the lowest rate.
 const SATURATION_FACTOR: f64 = 3.0;
-/// The share of the offered requests that must succeed below the knee.
-const MIN_SUCCESS_SHARE: f64 = 0.9;
-/// The number of requests that the client may have in flight.
-pub(super) const MAX_OUTSTANDING: u32 = 1_000;
 /// The limit on the runs that a low rate gets in order to collect enough requests.
 const MAX_RUNS: u64 = 100;
 
@@ -40,24 +37,10 @@ pub struct LoadTest {
 /// The results of a [`LoadTest`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct LoadReport {
-    /// The rates that the client could offer, in ascending order.
+    /// The results of each rate, in ascending order.
     pub levels: Vec<LoadLevel>,
     /// The reason why no request succeeded at the lowest rate, if none did.
     pub failure: Option<NoMeasurement>,
-}
-
-/// The results at one request rate.
-#[derive(Clone, PartialEq, Debug)]
-pub struct LoadLevel {
-    /// The offered requests per second.
-    pub rate: u64,
-    /// The completed requests per second.
-    pub throughput: f64,
-    /// The latency of each request.
-    pub latency_ms: Sample,
-    /// Whether nearly all requests succeeded, and not much more slowly than at the lowest rate.
-    /// A short run can pass this test at a rate slightly above the cluster's capacity.
-    pub is_below_knee: bool,
 }
 
 impl LoadTest {
@@ -97,52 +80,31 @@ impl LoadTest {
     pub fn report(&self, results: &[Vec<Trial>]) -> LoadReport {
         let lowest = self.series_at(RATES[0]);
         let failure = NoMeasurement::find(&lowest.scenario, Metric::Latency, &results[0]);
-        let unloaded_ms = Sample::of(&results[0]).quantile(0.5);
+        let unloaded_ms = Metric::Latency.sample(&results[0]).quantile(0.5);
 
         let mut levels = Vec::new();
         for (rate, trials) in RATES.into_iter().zip(results) {
-            // If the client cannot offer this rate, the result would describe the client and not
-            // the cluster. The lowest rate is kept anyway, so that the report has a level.
-            if exceeds_client_limit(rate, unloaded_ms) && !levels.is_empty() {
-                break;
-            }
-            levels.push(LoadLevel::new(rate, trials, unloaded_ms));
+            let mut level = LoadLevel::new(&lowest.scenario, rate, trials);
+            let median_ms = level.latency_ms.quantile(0.5);
+            let is_fast = median_ms.is_finite() && median_ms <= SATURATION_FACTOR * unloaded_ms;
+            level.is_below_knee = is_fast && level.keeps_up();
+            levels.push(level);
         }
         LoadReport { levels, failure }
     }
 }
 
-impl LoadLevel {
-    fn new(rate: u64, trials: &[Trial], unloaded_ms: f64) -> LoadLevel {
-        let latency_ms = Sample::of(trials);
-        let median_ms = latency_ms.quantile(0.5);
-        let throughput = throughput(trials);
-        let is_fast = median_ms.is_finite() && median_ms <= SATURATION_FACTOR * unloaded_ms;
-
-        LoadLevel {
-            rate,
-            throughput,
-            latency_ms,
-            is_below_knee: is_fast && keeps_up(rate, throughput),
-        }
-    }
-
-    fn describe(&self) -> String {
-        t!(
-            "load-level",
-            rate = self.rate,
-            completed = number(self.throughput),
-            median = number(self.latency_ms.quantile(0.5))
-        )
-    }
-}
-
 impl LoadReport {
-    /// Adds the level that `trials` measured at `rate`, in place of any other at that rate.
-    pub(super) fn insert(&mut self, rate: u64, trials: &[Trial]) {
-        let unloaded_ms = self.levels[0].latency_ms.quantile(0.5);
-        let inserted = LoadLevel::new(rate, trials, unloaded_ms);
+    /// Adapts [each level](LoadLevel::without_faults) to a scenario without faults.
+    pub(super) fn without_faults(mut self) -> LoadReport {
+        let levels = self.levels.into_iter();
+        self.levels = levels.map(LoadLevel::without_faults).collect();
+        self
+    }
 
+    /// Adds a level, in place of any other at its rate.
+    pub(super) fn insert(&mut self, inserted: LoadLevel) {
+        let rate = inserted.rate;
         self.levels.retain(|level| level.rate != rate);
         let position = self.levels.partition_point(|level| level.rate < rate);
         self.levels.insert(position, inserted);
@@ -158,12 +120,15 @@ impl LoadReport {
 
     /// Quotes the measurements on both sides of the knee.
     pub fn describe(&self) -> String {
-        let Some(below) = self.last_below_knee() else {
-            return t!("load-none", rate = RATES[0]);
-        };
-        match self.levels.iter().find(|level| !level.is_below_knee) {
-            Some(above) => format!("{} {}", below.describe(), above.describe()),
-            None => format!("{} {}", below.describe(), t!("load-no-knee")),
+        // A rate that the client could not offer says nothing about the cluster.
+        let above = self.levels.iter().find(|level| !level.is_below_knee);
+        let knee = above.filter(|level| level.overload != Some(Overload::Client));
+
+        match (self.last_below_knee(), knee) {
+            (Some(below), Some(knee)) => format!("{} {}", below.describe(), knee.describe()),
+            (Some(below), None) => format!("{} {}", below.describe(), t!("load-no-knee")),
+            (None, Some(_)) => t!("load-none", rate = RATES[0]),
+            (None, None) => self.levels[0].describe(),
         }
     }
 
@@ -172,12 +137,7 @@ impl LoadReport {
         let mut points = Vec::new();
         for level in &self.levels {
             let x = (level.rate as f64).ln();
-            points.push(SweepPoint::new(
-                level.rate.to_string(),
-                x,
-                Metric::Latency,
-                &level.latency_ms,
-            ));
+            points.push(level.point(level.rate.to_string(), x));
         }
         points
     }
@@ -194,35 +154,4 @@ impl LoadReport {
             size,
         )
     }
-}
-
-/// Returns the completed requests per second in trials that measured latency.
-pub(super) fn throughput(trials: &[Trial]) -> f64 {
-    let latency_ms = Sample::of(trials);
-    let completed = latency_ms.finite_count();
-    if completed == 0 {
-        return 0.0;
-    }
-
-    // No response can arrive until one latency after the client has started.
-    let fastest_s = latency_ms.quantile(0.0) / 1e3;
-    let seconds: f64 = trials
-        .iter()
-        .map(|trial| (trial.seconds - fastest_s).max(0.0))
-        .sum();
-    if seconds > 0.0 {
-        completed as f64 / seconds
-    } else {
-        0.0
-    }
-}
-
-/// Returns whether nearly all of the offered requests complete.
-pub(super) fn keeps_up(rate: u64, throughput: f64) -> bool {
-    throughput >= MIN_SUCCESS_SHARE * rate as f64
-}
-
-/// Returns whether, by Little's law, `rate` needs more requests in flight than the client allows.
-pub(super) fn exceeds_client_limit(rate: u64, latency_ms: f64) -> bool {
-    rate as f64 * latency_ms / 1e3 > f64::from(MAX_OUTSTANDING)
 }

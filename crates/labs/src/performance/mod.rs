@@ -3,6 +3,7 @@
 pub mod benchmark;
 pub mod bottleneck;
 mod export;
+pub mod load_level;
 pub mod load_test;
 mod page;
 

@@ -8,14 +8,12 @@ use raftworks_sim::{ClientSettings, DelayDistribution, ServerId, Time};
 use raftworks_view::app::state::Tab;
 
 use super::benchmark::Benchmark;
-use super::export::{SweepResult, load_chart, setting_chart};
-use super::load_test::{
-    LoadReport, LoadTest, MAX_OUTSTANDING, RATES, exceeds_client_limit, keeps_up, throughput,
-};
+use super::export::{SweepResult, explain_flags, load_chart, setting_chart};
+use super::load_level::LoadLevel;
+use super::load_test::{LoadReport, LoadTest, RATES};
 use crate::experiment::charts::{AxisUnit, SweepPoint};
 use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
-use crate::experiment::statistics::Sample;
 use crate::experiment::variant::ScenarioVariant;
 use crate::experiment::{Series, Trial};
 use crate::export::ChartInput;
@@ -230,19 +228,23 @@ fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<C
 }
 
 impl PerformanceQuestion {
-    fn describe_baseline(&self, results: &[Vec<Trial>]) -> (String, Vec<String>) {
+    /// Describes the user's load, whose trials are summed up in `level`.
+    fn describe_baseline(
+        &self,
+        level: &LoadLevel,
+        results: &[Vec<Trial>],
+    ) -> (String, Vec<String>) {
         let report = self.baseline.report(results);
         if let Some(failure) = report.failures[0] {
             return (failure.describe(), Vec::new());
         }
 
         // A backlog grows for as long as the run lasts, so its latency cannot rank the costs.
-        let median_ms = report.samples[0].quantile(0.5);
-        if let Some(overload) = self.describe_overload(throughput(&results[0]), median_ms) {
-            return (overload, Vec::new());
+        if level.overload.is_some() {
+            return (level.describe(), Vec::new());
         }
 
-        let median = AxisUnit::Milliseconds.format(median_ms);
+        let median = AxisUnit::Milliseconds.format(level.latency_ms.quantile(0.5));
         let headline = t!("performance-median", rate = self.rate, median);
         let speedups = report
             .speedups
@@ -252,23 +254,24 @@ impl PerformanceQuestion {
         (headline, speedups)
     }
 
-    /// Charts the fixed rates of `report`, and the user's rate from the trials behind the headline.
-    fn load_answer(&self, mut report: LoadReport, trials: &[Trial], headline: &str) -> Answer {
+    /// Charts the fixed rates of `report`, and the user's rate from the `level` behind the headline.
+    fn load_answer(&self, mut report: LoadReport, level: LoadLevel, headline: &str) -> Answer {
         if report.failure.is_some() {
             return Answer::default();
         }
 
-        // The knee is found first, because the user's rate may be more than the client can offer.
-        let knee = report.describe();
-        report.insert(self.rate, trials);
+        // The knee is found first, so that it does not depend on the user's rate.
+        let mut details = vec![report.describe()];
+        report.insert(level);
 
-        let rows = report
-            .levels
-            .iter()
-            .map(|level| row(level.rate.to_string(), level.throughput, &level.latency_ms))
+        let points = report.points();
+        details.extend(explain_flags(&points).map(str::to_owned));
+        let levels = points.iter().zip(&report.levels);
+        let rows = levels
+            .map(|(point, level)| row(point, level.throughput))
             .collect();
         Answer {
-            details: vec![knee],
+            details,
             tables: vec![table(t!("field-load"), rows)],
             chart: Some(Rc::new(load_chart(
                 &self.inputs,
@@ -277,38 +280,6 @@ impl PerformanceQuestion {
                 headline,
             ))),
             ..Answer::default()
-        }
-    }
-
-    /// Says why the user's load was not served, if it was not.
-    fn describe_overload(&self, completed: f64, median_ms: f64) -> Option<String> {
-        let rate = self.rate;
-
-        // Entries are applied one at a time, which limits the rate. The limit is calculated,
-        // because a short run would not reveal a load that is slightly above it.
-        let options = &self.baseline.variants[0].scenario.cluster.options;
-        let capacity = 1e6 / options.apply_latency.apply_us as f64;
-
-        if rate as f64 >= capacity {
-            Some(t!(
-                "performance-saturated",
-                rate,
-                capacity = number(capacity)
-            ))
-        } else if median_ms.is_finite() && exceeds_client_limit(rate, median_ms) {
-            Some(t!(
-                "performance-client-limit",
-                rate,
-                limit = MAX_OUTSTANDING
-            ))
-        } else if keeps_up(rate, completed) {
-            None
-        } else {
-            Some(t!(
-                "performance-overloaded",
-                rate,
-                completed = number(completed)
-            ))
         }
     }
 }
@@ -327,12 +298,17 @@ impl Question for PerformanceQuestion {
 
     fn answer(&self, results: &[Vec<Trial>]) -> Answer {
         let (baseline_results, curve_results) = results.split_at(self.baseline.series().len());
-        let (headline, mut details) = self.describe_baseline(baseline_results);
+        let scenario = &self.baseline.variants[0].scenario;
+        let level = LoadLevel::new(scenario, self.rate, &baseline_results[0]).without_faults();
+
+        let (headline, mut details) = self.describe_baseline(&level, baseline_results);
         let charted = match &self.curve {
-            Curve::Load(test) => {
-                self.load_answer(test.report(curve_results), &baseline_results[0], &headline)
-            }
-            Curve::Sweep { label, values } => sweep_answer(label, values, curve_results),
+            Curve::Load(test) => self.load_answer(
+                test.report(curve_results).without_faults(),
+                level,
+                &headline,
+            ),
+            Curve::Sweep { label, values } => sweep_answer(label, values, self.rate, curve_results),
         };
 
         details.extend(charted.details);
@@ -352,27 +328,29 @@ impl Question for PerformanceQuestion {
     }
 }
 
-fn sweep_answer(label: &'static str, values: &[SweptValue], results: &[Vec<Trial>]) -> Answer {
+fn sweep_answer(
+    label: &'static str,
+    values: &[SweptValue],
+    rate: u64,
+    results: &[Vec<Trial>],
+) -> Answer {
     let mut rows = Vec::new();
+    let mut points = Vec::new();
     let mut charted = Vec::new();
     for (index, (value, trials)) in values.iter().zip(results).enumerate() {
-        let latency_ms = Sample::of(trials);
-        let throughput = throughput(trials);
-        rows.push(row(value.text.clone(), throughput, &latency_ms));
-
+        let level = LoadLevel::new(&value.series.scenario, rate, trials).without_faults();
+        let point = level.point(value.text.clone(), index as f64);
+        rows.push(row(&point, level.throughput));
+        points.push(point.clone());
         charted.push(SweepResult {
             inputs: value.inputs.clone(),
-            point: SweepPoint::new(
-                value.text.clone(),
-                index as f64,
-                Metric::Latency,
-                &latency_ms,
-            ),
-            throughput,
+            point,
+            throughput: level.throughput,
         });
     }
 
     Answer {
+        details: explain_flags(&points).map(str::to_owned).collect(),
         tables: vec![table(label, rows)],
         chart: Some(Rc::new(setting_chart(label, charted))),
         ..Answer::default()
@@ -392,12 +370,13 @@ fn table(first_heading: &'static str, rows: Vec<Vec<String>>) -> Table {
     }
 }
 
-fn row(name: String, throughput: f64, latency_ms: &Sample) -> Vec<String> {
-    let p99_ms = latency_ms.p99().unwrap_or(f64::NAN);
-    vec![
-        name,
-        number(throughput),
-        number(latency_ms.quantile(0.5)),
-        number(p99_ms),
-    ]
+fn row(point: &SweepPoint, throughput: f64) -> Vec<String> {
+    let mut row = vec![point.label.clone(), number(throughput)];
+    for latency_ms in [point.value, point.p99.unwrap_or(f64::NAN)] {
+        row.push(match point.flag {
+            Some(flag) => flag.label().to_owned(),
+            None => number(latency_ms),
+        });
+    }
+    row
 }

@@ -28,11 +28,12 @@ fn measure(metric: Metric, lines: &str) -> BenchmarkReport {
     benchmark.report(&run_all(&benchmark.series()))
 }
 
+/// Returns the numbers in a column of the table, without the cells that have none.
 fn column(answer: &Answer, index: usize) -> Vec<f64> {
     answer.tables[0]
         .rows
         .iter()
-        .map(|row| row[index].parse().unwrap())
+        .filter_map(|row| row[index].parse().ok())
         .collect()
 }
 
@@ -132,14 +133,12 @@ fn the_knee_lies_where_the_state_machine_is_always_busy() {
     let answer = form().answer("");
 
     // Applying an entry takes 700 µs, so the knee lies between these two rates and table rows.
-    let quoted = [(1_000, 6), (2_000, 7)].map(|(rate, index)| {
-        let row = &answer.tables[0].rows[index];
-        format!(
-            "At {rate} requests/s, throughput is {}/s and the median is {} ms.",
-            row[1], row[2]
-        )
-    });
-    assert!(answer.details.contains(&quoted.join(" ")));
+    let row = &answer.tables[0].rows[6];
+    assert!(answer.details.contains(&format!(
+        "At 1000 requests/s, throughput is {}/s and the median is {} ms. At 2000 requests/s, \
+         the state machine is saturated: it can apply at most 1429 entries/s.",
+        row[1], row[2]
+    )));
     assert_close(&column(&answer, 1)[7..], &[1e6 / 700.0; 3]);
 
     // An idle cluster needs two round trips, a disk write and the time to apply the entry.
@@ -193,7 +192,8 @@ fn the_chart_marks_the_users_load_where_the_axis_has_it() {
     assert!(!drawing(60).contains("your load"));
 }
 
-/// Asserts that every part of `answer` that states the median at `load` agrees with `median_ms`.
+/// Asserts that every part of `answer` that states the median at `load` agrees with `median_ms`,
+/// or that none states it.
 fn assert_charted(answer: &Answer, load: u64, median_ms: f64) {
     let table = &answer.tables[0];
     let index = table
@@ -201,17 +201,19 @@ fn assert_charted(answer: &Answer, load: u64, median_ms: f64) {
         .iter()
         .position(|row| row[0] == load.to_string())
         .unwrap();
-    assert_eq!(table.rows[index][2], number(median_ms));
     let csv = Csv::of(answer.chart.as_ref().unwrap());
     assert_eq!(csv.column("Load (requests/s)")[index] as u64, load);
-    assert_eq!(number(csv.column("p50 (ms)")[index]), number(median_ms));
-
-    if let Some((_, median)) = answer.headline.split_once("the median latency is ") {
-        assert_eq!(median, AxisUnit::Milliseconds.format(median_ms) + ".");
-    }
-
     let chart = answer.chart.as_ref().unwrap().draw(SIZE);
     assert!(chart.drawing.contains(&format!("your load: {load}<")));
+
+    let Some((_, median)) = answer.headline.split_once("the median latency is ") else {
+        assert!(["saturated", "not offered"].contains(&&*table.rows[index][2]));
+        assert!(csv.column("p50 (ms)")[index].is_nan());
+        return;
+    };
+    assert_eq!(median, AxisUnit::Milliseconds.format(median_ms) + ".");
+    assert_eq!(table.rows[index][2], number(median_ms));
+    assert_eq!(number(csv.column("p50 (ms)")[index]), number(median_ms));
     assert_close(&[marked_median(&chart)], &[median_ms]);
 }
 
@@ -269,6 +271,29 @@ fn low_latency_does_not_hide_shed_requests() {
     let question = form().question("").unwrap();
     let answer = question.answer(&vec![completing(50); question.series().len()]);
     assert_eq!(answer.headline, "Of 200 requests/s, only 50 complete.");
+    assert_eq!(
+        answer.tables[0].rows[4],
+        ["200", "50", "saturated", "saturated"]
+    );
+}
+
+#[test]
+fn saturation_is_claimed_only_if_the_writes_exceed_a_fixed_capacity() {
+    for (lines, is_saturated) in [
+        ("", true),
+        ("client reads 40%", true),
+        ("client reads 60%", false),
+        ("server 1 apply 1ms", false),
+        ("at 1s switch apply 1ms", false),
+    ] {
+        let text = format!("option apply 100ms\n{lines}");
+        let test = LoadTest {
+            scenario: Scenario::parse(&text).unwrap().into(),
+            seeds: 0..1,
+        };
+        let at_20 = &test.report(&[10, 20].map(completing)).levels[1];
+        assert_eq!(at_20.describe_withheld().is_some(), is_saturated, "{lines}");
+    }
 }
 
 #[test]
@@ -340,10 +365,10 @@ mod slow {
         let slow = "round-trip=30ms";
         // With this round trip, the client cannot offer the fixed rates above 2,000 requests/s.
         let far = "round-trip=150ms&apply=10us";
-        for (settings, fixed_rates, loads) in [
-            ("", 10, &[10, 11, 200, 750, 1_300, 10_000][..]),
-            (slow, 10, &[1_400]),
-            (far, 8, &[2_500, 5_000, 9_999]),
+        for (settings, loads) in [
+            ("", &[10, 11, 200, 750, 1_300, 10_000][..]),
+            (slow, &[1_400]),
+            (far, &[2_500, 5_000, 9_999]),
         ] {
             // The series of the fixed rates come last, and do not depend on the load.
             let series = form().question(settings).unwrap().series();
@@ -360,7 +385,7 @@ mod slow {
                 results.extend(fixed.iter().cloned());
                 let answer = question.answer(&results);
 
-                let mut rates: BTreeSet<u64> = RATES[..fixed_rates].iter().copied().collect();
+                let mut rates: BTreeSet<u64> = RATES.into();
                 rates.insert(load);
                 let listed: Vec<u64> = column(&answer, 0).iter().map(|rate| *rate as u64).collect();
                 assert_eq!(listed, Vec::from_iter(rates), "{settings}");

@@ -263,6 +263,12 @@ impl Client {
         self.abandoned
     }
 
+    /// Returns the number of turns that an open-loop client has skipped, because it was at its
+    /// limit of operations in flight.
+    pub fn skipped(&self) -> u64 {
+        self.skipped
+    }
+
     /// Returns the most recently completed operation and its response.
     pub fn last_completed(&self) -> Option<&(Invocation, ResponseBody)> {
         self.last_completed.as_ref()

@@ -163,7 +163,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             document.querySelector('.lab-page .pill').offsetTop,
         ];";
     let before = browser.run(controls)?;
-    wait_for_answer(browser, "ms. At 2000 requests/s, throughput is 14")?;
+    wait_for_answer(
+        browser,
+        "ms. At 2000 requests/s, the state machine is saturated",
+    )?;
     wait_for_answer(browser, "With disks twice as fast, the median falls")?;
     check_eq("the controls", browser.run(controls)?, before)?;
 

@@ -23,11 +23,16 @@ impl PrintableReport for LoadReport {
             rows.push(row);
         }
 
+        let mut notes = Vec::new();
+        for level in &self.levels {
+            if let Some(reason) = level.describe_withheld() {
+                notes.push(format!("Withheld ({} requests/s): {reason}", level.rate));
+            }
+        }
         // A verdict takes the place of the description.
-        let notes = match self.verdict() {
-            Some(_) => Vec::new(),
-            None => vec![self.describe()],
-        };
+        if self.verdict().is_none() {
+            notes.push(self.describe());
+        }
         TextReport {
             title: "Latency under load".to_owned(),
             rows,
@@ -44,6 +49,8 @@ impl PrintableReport for LoadReport {
             record["requests_per_second"] = level.rate.into();
             record["throughput"] = rounded(level.throughput);
             record["below_knee"] = level.is_below_knee.into();
+            record["skipped"] = level.skipped.count.into();
+            record["withheld"] = level.describe_withheld().into();
             records.push(record);
         }
         records

@@ -2,7 +2,6 @@
 //! separated by semicolons.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use raftworks_labs::experiment::variant::{
     OverrideError, ScenarioVariant, SweepParameter, sets_seed,
@@ -38,10 +37,7 @@ pub(super) fn read_variants(
             .map_err(|error| override_error("--sweep", &text, &error));
     }
 
-    let mut variants = vec![ScenarioVariant {
-        name: "baseline".to_owned(),
-        scenario: Arc::new(scenario),
-    }];
+    let mut variants = vec![ScenarioVariant::baseline(scenario, &text)];
     for overrides in &arguments.compared {
         let variant = ScenarioVariant::new(&text, overrides)
             .map_err(|error| override_error("--compare", &text, &error))?;

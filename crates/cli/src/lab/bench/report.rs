@@ -47,11 +47,14 @@ impl PrintableReport for BenchmarkReport {
         if let [Some(reason)] = self.failures[..] {
             return Some(nothing_measured(reason));
         }
-        if self.measured_nothing() {
-            let summary = "nothing was measured with any setting".to_owned();
-            return Some(ReportVerdict::failed(summary));
+        if !self.measured_nothing() {
+            return None;
         }
-        None
+        let summary = match self.samples.len() {
+            1 => "nothing was measured, because too many requests were skipped",
+            _ => "nothing was measured with any setting",
+        };
+        Some(ReportVerdict::failed(summary.to_owned()))
     }
 
     fn records(&self) -> Vec<Value> {
@@ -68,6 +71,10 @@ impl PrintableReport for BenchmarkReport {
             }
             if self.failures.iter().any(Option::is_some) {
                 record["not_measured"] = self.failures[index].map(NoMeasurement::describe).into();
+            }
+            if self.benchmark.metric.needs_requests() {
+                record["skipped"] = self.skipped[index].count.into();
+                record["withheld"] = self.describe_withheld(index).into();
             }
             for speedup in &self.speedups {
                 record[format!("halved_{}", speedup.cost.name())] = rounded(speedup.after);
@@ -99,7 +106,9 @@ fn notes(report: &BenchmarkReport) -> Vec<String> {
         if let Some(coverage) = report.describe_coverage(index) {
             notes.push(labeled("Note", &coverage));
         }
-        if *metric == Metric::Latency
+        if let Some(reason) = report.describe_withheld(index) {
+            notes.push(labeled("Withheld", &reason));
+        } else if *metric == Metric::Latency
             && let Some(tail) = hidden_tail(&report.samples[index])
         {
             notes.push(labeled("Note", &tail));

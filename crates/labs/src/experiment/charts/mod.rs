@@ -10,7 +10,7 @@ use raftworks_view::cluster::export_style;
 use raftworks_view::markup::escape;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 pub use scale::{AxisScale, AxisUnit};
-pub use sweep::{SweepPoint, sweep_chart};
+pub use sweep::{PointFlag, SweepPoint, sweep_chart};
 
 use crate::t;
 
@@ -131,6 +131,7 @@ fn ellipsize(text: &str, font_size: f64, width: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::metric::Metric;
     use crate::experiment::statistics::Sample;
 
     const SIZE: ChartSize = (800.0, 500.0);
@@ -172,6 +173,35 @@ mod tests {
     }
 
     #[test]
+    fn no_line_or_band_crosses_a_withheld_point() {
+        let measured = Sample::new((0..500).map(f64::from));
+        let withheld = measured.clone().withhold_all();
+        let chart = |samples: &[&Sample]| {
+            let mut points = Vec::new();
+            for (x, sample) in (0..).zip(samples) {
+                let point = SweepPoint::new(String::new(), x.into(), Metric::Latency, sample);
+                let flag = point.value.is_nan().then_some(PointFlag::Saturated);
+                points.push(SweepPoint { flag, ..point });
+            }
+            let AxisTitles { x, y } = titles();
+            sweep_chart(x, &y, &points, None, AxisUnit::Count, SIZE)
+        };
+
+        let gap = chart(&[&measured, &withheld, &measured]);
+        assert_standalone(&gap);
+        assert_eq!(gap.drawing.matches("<circle").count(), 4);
+        assert_eq!(gap.drawing.matches(">\u{d7}<").count(), 1);
+        assert_eq!(gap.drawing.matches('Z').count(), 2, "{}", gap.drawing);
+        let (_, median) = gap.drawing.split_once("curve is-yours").unwrap();
+        assert!(!median.contains('L'), "{median}");
+
+        // Without a value, the vertical axis has no scale.
+        let empty = chart(&[&withheld, &withheld]);
+        assert_standalone(&empty);
+        assert!(!empty.drawing.contains("grid") && empty.drawing.contains("\u{d7} saturated<"));
+    }
+
+    #[test]
     fn a_sweep_chart_tolerates_infinite_values() {
         let points = [(1.0, 100.0), (5.0, f64::INFINITY), (9.0, 130.0)];
         let points = points.map(|(x, value)| SweepPoint {
@@ -180,6 +210,7 @@ mod tests {
             value,
             interval: (value * 0.9, value * 1.1),
             p99: Some(value * 3.0),
+            flag: None,
         });
         assert_standalone(&sweep_chart(
             titles().x,

@@ -1,12 +1,14 @@
 //! Draws a line chart of how a measurement changes as one parameter varies, such as commit latency
 //! against cluster size. A band around the line shows the 95% confidence interval.
+//!
+//! Lines and bands have a gap at a point without a value, and a [`PointFlag`] above the plot says why.
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::scale::tick_label;
 use super::{
-    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT,
-    TICK_LABEL_OFFSET, TOP_MARGIN, draw_grid_line, ellipsize, text_width,
+    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT,
+    TICK_FONT, TICK_LABEL_OFFSET, TOP_MARGIN, draw_grid_line, ellipsize, text_width,
 };
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
@@ -34,6 +36,41 @@ pub struct SweepPoint {
     pub interval: (f64, f64),
     /// The 99th percentile, for durations of which there are enough.
     pub p99: Option<f64>,
+    /// The reason why statistics of this point are withheld, if they are.
+    pub flag: Option<PointFlag>,
+}
+
+/// A reason to withhold statistics of a point.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PointFlag {
+    /// Requests arrive faster than they complete.
+    Saturated,
+    /// The clients skipped requests.
+    NotOffered,
+}
+
+impl PointFlag {
+    /// Returns the flags that occur among `points`, each once.
+    pub(crate) fn among(points: &[SweepPoint]) -> impl Iterator<Item = PointFlag> {
+        [PointFlag::Saturated, PointFlag::NotOffered]
+            .into_iter()
+            .filter(|&flag| points.iter().any(|point| point.flag == Some(flag)))
+    }
+
+    /// Returns the name in a chart's key and in a table.
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            PointFlag::Saturated => t!("experiment-saturated"),
+            PointFlag::NotOffered => t!("experiment-not-offered"),
+        }
+    }
+
+    fn symbol(self) -> &'static str {
+        match self {
+            PointFlag::Saturated => "\u{d7}",
+            PointFlag::NotOffered => "?",
+        }
+    }
 }
 
 impl SweepPoint {
@@ -49,6 +86,7 @@ impl SweepPoint {
             } else {
                 None
             },
+            flag: None,
         }
     }
 }
@@ -73,6 +111,7 @@ pub fn sweep_chart(
     let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
     plot.draw_infinite_values(&mut drawing);
+    plot.draw_flags(&mut drawing);
     plot.draw_confidence_band(&mut drawing);
     plot.draw_lines(&mut drawing);
     if let Some((position, label)) = mark {
@@ -82,7 +121,8 @@ pub fn sweep_chart(
 }
 
 struct SweepLine {
-    vertices: Vec<Point>,
+    /// The vertices between one gap and the next.
+    segments: Vec<Vec<Point>>,
     class: &'static str,
     label: &'static str,
     label_class: &'static str,
@@ -115,12 +155,17 @@ impl<'a> SweepPlot<'a> {
             scale = AxisScale::from_zero(&values, unit);
         }
 
+        if values.iter().all(|value| value.is_nan()) {
+            scale.ticks.clear();
+        }
+
+        let has_key = PointFlag::among(points).next().is_some();
         SweepPlot {
             points,
             scale,
             left: LEFT_MARGIN,
             right: width - RIGHT_MARGIN,
-            top: TOP_MARGIN,
+            top: TOP_MARGIN + if has_key { LINE_HEIGHT } else { 0.0 },
             bottom: height - BOTTOM_MARGIN,
         }
     }
@@ -157,15 +202,21 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
-    /// Returns the vertices of a line, skipping values that are not finite.
-    fn line(&self, value_of: fn(&SweepPoint) -> f64) -> Vec<Point> {
-        self.points
-            .iter()
-            .map(value_of)
-            .enumerate()
-            .filter(|(_, value)| value.is_finite())
-            .map(|(index, value)| self.point(index, value))
-            .collect()
+    /// Returns the segments of a line. It skips infinite values, and has a gap at a flagged point
+    /// without a value.
+    fn line(&self, value_of: fn(&SweepPoint) -> f64) -> Vec<Vec<Point>> {
+        let mut segments = Vec::new();
+        let mut segment = Vec::new();
+        for (index, point) in self.points.iter().enumerate() {
+            let value = value_of(point);
+            if value.is_finite() {
+                segment.push(self.point(index, value));
+            } else if point.flag.is_some() {
+                segments.push(std::mem::take(&mut segment));
+            }
+        }
+        segments.push(segment);
+        segments
     }
 
     fn draw_axes(&self, drawing: &mut Drawing) {
@@ -202,6 +253,37 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
+    /// Draws the symbol of each flag above its point, and a key above those.
+    fn draw_flags(&self, drawing: &mut Drawing) {
+        let y = self.top - MARK_GAP;
+        for (index, point) in self.points.iter().enumerate() {
+            // An infinite value has a mark in the same place.
+            if let Some(flag) = point.flag
+                && !point.value.is_infinite()
+            {
+                let x = self.x(index);
+                let at = Point { x, y };
+                drawing.text(
+                    "name is-yours",
+                    at,
+                    LABEL_FONT,
+                    Anchor::Middle,
+                    flag.symbol(),
+                );
+            }
+        }
+
+        let mut at = Point {
+            x: self.right,
+            y: y - LINE_HEIGHT + 2.0,
+        };
+        for flag in PointFlag::among(self.points) {
+            let entry = format!("{} {}", flag.symbol(), flag.label());
+            drawing.text("name", at, TICK_FONT, Anchor::End, &entry);
+            at.x -= text_width(&entry, TICK_FONT) + 2.0 * MARK_GAP;
+        }
+    }
+
     fn draw_mark(&self, drawing: &mut Drawing, position: f64, label: &str) {
         let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
             return;
@@ -233,25 +315,27 @@ impl<'a> SweepPlot<'a> {
     fn draw_confidence_band(&self, drawing: &mut Drawing) {
         let lower = self.line(|point| point.interval.0);
         let upper = self.line(|point| point.interval.1);
-        let band: Vec<Point> = lower.into_iter().chain(upper.into_iter().rev()).collect();
+        for (lower, upper) in lower.into_iter().zip(upper) {
+            let band: Vec<Point> = lower.into_iter().chain(upper.into_iter().rev()).collect();
 
-        // Too few runs have no confidence interval, and an empty closed path is invalid.
-        if !band.is_empty() {
-            drawing.path("doubt", &polyline(band, true), None);
+            // Too few runs have no confidence interval, and an empty closed path is invalid.
+            if !band.is_empty() {
+                drawing.path("doubt", &polyline(band, true), None);
+            }
         }
     }
 
     fn draw_lines(&self, drawing: &mut Drawing) {
         // The lines may coincide, so one is labeled slightly above its end and the other below.
         let p99 = SweepLine {
-            vertices: self.line(|point| point.p99.unwrap_or(f64::NAN)),
+            segments: self.line(|point| point.p99.unwrap_or(f64::NAN)),
             class: "curve",
             label: t!("experiment-p99"),
             label_class: "name",
             label_dy: -4.0,
         };
         let typical = SweepLine {
-            vertices: self.line(|point| point.value),
+            segments: self.line(|point| point.value),
             class: "curve is-yours",
             label: t!("experiment-p50"),
             label_class: "name is-yours",
@@ -260,13 +344,17 @@ impl<'a> SweepPlot<'a> {
         let needs_labels = self.points.iter().any(|point| point.p99.is_some());
 
         for line in [p99, typical] {
-            let path = polyline(line.vertices.iter().copied(), false);
+            let segments = line.segments.iter();
+            let path: String = segments
+                .map(|segment| polyline(segment.iter().copied(), false))
+                .collect();
+            let vertices = line.segments.concat();
             drawing.path(line.class, &path, None);
-            for &vertex in &line.vertices {
+            for &vertex in &vertices {
                 drawing.circle("dot", vertex, 4.0, None);
             }
 
-            if needs_labels && let Some(last) = line.vertices.last() {
+            if needs_labels && let Some(last) = vertices.last() {
                 let at = last.offset(9.0, line.label_dy);
                 drawing.text(line.label_class, at, LABEL_FONT, Anchor::Start, line.label);
             }

@@ -4,6 +4,7 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 
 use super::{CdfCurve, CdfPlot, LABEL_GAP};
 use crate::experiment::charts::{LABEL_FONT, ellipsize, text_width};
+use crate::experiment::statistics::Statistic;
 
 /// The quantiles at which a curve's label may be placed.
 const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
@@ -43,6 +44,10 @@ impl CdfPlot<'_> {
         for attempt in 0..LABEL_QUANTILES.len() {
             // Consecutive curves start at different heights, which spreads their labels out.
             let quantile = LABEL_QUANTILES[(index + attempt) % LABEL_QUANTILES.len()];
+            if curve.sample.withholds(Statistic::Quantile(quantile)) {
+                continue;
+            }
+
             for side in [Side::Right, Side::Left] {
                 let label = self.lay_out_label(curve, quantile, side);
                 if placed.iter().any(|other| label.overlaps(other)) {

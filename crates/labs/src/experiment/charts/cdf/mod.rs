@@ -12,7 +12,8 @@ use super::{
 };
 use crate::experiment::labels::metric_labels;
 use crate::experiment::metric::Metric;
-use crate::experiment::statistics::Sample;
+use crate::experiment::statistics::{Sample, Statistic};
+use crate::t;
 
 const MAX_POINTS_PER_CURVE: usize = 100;
 /// The number of colors for curves. Further curves repeat them with dashes.
@@ -74,10 +75,16 @@ pub fn distribution_chart(metric: Metric, curves: &[CdfCurve<'_>], size: ChartSi
     let values = curves.iter().flat_map(|curve| curve.sample.values());
     let scale = AxisScale::fitting(values, AxisUnit::of(metric));
     let (name, share) = metric_labels(metric);
-    let titles = AxisTitles {
+    let mut titles = AxisTitles {
         x: scale.title(name),
         y: share.to_owned(),
     };
+    if curves
+        .iter()
+        .any(|curve| curve.sample.withholds(Statistic::Mean))
+    {
+        titles.x = t!("experiment-withheld-axis", title = titles.x);
+    }
     cdf_chart(&titles, "", curves, &scale, size)
 }
 
@@ -135,6 +142,7 @@ pub(crate) fn cdf_points(sample: &Sample) -> impl Iterator<Item = (f64, f64)> {
         .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
         .chain(values.last().map(|&last| (last, 1.0)))
         .take_while(|(value, _)| value.is_finite())
+        .take_while(|&(_, fraction)| !sample.withholds(Statistic::Quantile(fraction)))
 }
 
 /// The grid above the plot that shows the color and the name of each curve.
@@ -259,7 +267,10 @@ impl<'a> CdfPlot<'a> {
     fn draw_area(&self, drawing: &mut Drawing, sample: &Sample) {
         let mut outline = self.vertices(sample);
         if let Some(&last) = outline.last() {
-            outline.extend([last.y, self.bottom].map(|y| Point { x: self.right, y }));
+            // A curve that ends early stays level, unless the rest of it is withheld.
+            let is_withheld = sample.withholds(Statistic::Quantile(1.0));
+            let x = if is_withheld { last.x } else { self.right };
+            outline.extend([last.y, self.bottom].map(|y| Point { x, y }));
             drawing.path("area", &polyline(outline, true), None);
         }
     }
