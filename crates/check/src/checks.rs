@@ -407,11 +407,18 @@ impl Observer for Checks {
         self.safety.acknowledged.add(server, command, requests);
     }
 
-    fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {
+    fn on_external_read(
+        &mut self,
+        server: ServerId,
+        arrived_at: Time,
+        sent_before: u64,
+        has_leases: bool,
+    ) {
         // Only the library knows how long its lease lasts, so such reads are left to
         // Linearizability.
         if !has_leases {
-            self.safety.on_external_read(server, sent_before);
+            self.safety
+                .on_external_read(server, arrived_at, sent_before);
         }
     }
 

@@ -207,9 +207,16 @@ pub trait Observer {
     /// request has had so far.
     fn on_external_acknowledge(&mut self, server: ServerId, command: u64, requests: u64) {}
 
-    /// A node answers a read, which arrived when all nodes had sent `sent_before` messages.
-    /// `has_leases` says whether the run has leases enabled.
-    fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {}
+    /// A node answers a read, which arrived at `arrived_at`, when all nodes had sent `sent_before`
+    /// messages. `has_leases` says whether the run has leases enabled.
+    fn on_external_read(
+        &mut self,
+        server: ServerId,
+        arrived_at: Time,
+        sent_before: u64,
+        has_leases: bool,
+    ) {
+    }
 
     /// A node that had applied entries up to `previous` has restored the snapshot at `index`.
     fn on_external_restore(&mut self, node: &ExternalNode, previous: Index, index: Index) {}

@@ -135,8 +135,14 @@ impl Checker {
         }
     }
 
-    /// Checks the answer to a read that reached `server` after `sent_before` messages.
-    pub(crate) fn on_external_read(&mut self, server: ServerId, sent_before: u64) {
+    /// Checks the answer to a read that reached `server` at `arrived_at`, after `sent_before`
+    /// messages.
+    pub(crate) fn on_external_read(
+        &mut self,
+        server: ServerId,
+        arrived_at: Time,
+        sent_before: u64,
+    ) {
         let Some(reads) = &self.reads else {
             return;
         };
@@ -153,7 +159,7 @@ impl Checker {
 
         let is_confirmed = reads.is_quorum(servers, sent_before);
         self.results.check(Property::ReadRules, is_confirmed, || {
-            ViolationDetail::UnconfirmedRead { server }
+            ViolationDetail::UnconfirmedRead { server, arrived_at }
         });
     }
 }

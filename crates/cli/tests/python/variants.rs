@@ -117,6 +117,22 @@ fn a_misled_simulator_blames_no_guarantee() {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
+fn an_unconfirmed_read_is_identified_by_its_arrival() {
+    // The first read is confirmed. The second arrives after the followers have replied.
+    let scenario = "servers 3\nuntil 1s\nlatency 10ms\nat 10ms timeout 1\n\
+        at 500ms read x to 1 from client 1\nat 515ms read x to 1 from client 2";
+    let report = run(1, "run a.raft --fail-fast", "JoinsRound", scenario);
+    assert_contains(
+        &report,
+        &[
+            "is violated at 0.530 s",
+            &format!("{UNCONFIRMED} at 0.525 s"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_report_refers_to_the_declared_quorum() {
     let search = "fuzz a.raft --seeds 0..1 --fail-fast";
     let report = run(

@@ -183,6 +183,7 @@ pub(crate) struct Unsynced {
 /// A client's request that a node has neither answered nor refused.
 #[derive(Clone, Debug)]
 pub(crate) struct PendingRequest {
+    pub(crate) arrived_at: Time,
     /// The number of messages that all nodes had sent when the request arrived.
     pub(crate) sent_before: u64,
     pub(crate) client: ClientId,

@@ -4,6 +4,7 @@ use std::fmt;
 
 use raftworks_core::Index;
 use raftworks_sim::ClientId;
+use raftworks_sim::notation::DisplayTime;
 
 use super::{Violation, ViolationDetail};
 
@@ -425,9 +426,10 @@ impl fmt::Display for ViolationDetail {
                 "S{server} acknowledged command {command}, but the later command {later} was \
                  applied without it"
             ),
-            ViolationDetail::UnconfirmedRead { server } => write!(
+            ViolationDetail::UnconfirmedRead { server, arrived_at } => write!(
                 f,
-                "S{server} answered a read that no quorum had confirmed since it arrived"
+                "S{server} answered a read that no quorum had confirmed since it arrived at {}",
+                DisplayTime(arrived_at.0)
             ),
 
             // The step monitor, and aborted runs.

@@ -438,6 +438,8 @@ pub enum ViolationDetail {
     UnconfirmedRead {
         /// Server that answered.
         server: ServerId,
+        /// Time at which the read reached it, which tells a retry from the first request.
+        arrived_at: Time,
     },
 
     // The step monitor, and aborted runs.

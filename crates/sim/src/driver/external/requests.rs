@@ -58,6 +58,7 @@ impl Driver<'_> {
 
     fn pending_request(&self, client: ClientId, sequence: u64, key: Arc<str>) -> PendingRequest {
         PendingRequest {
+            arrived_at: self.cx.now,
             sent_before: self.cluster().sent,
             client,
             sequence,
@@ -142,7 +143,7 @@ impl Driver<'_> {
         for read in ready {
             self.show_observer();
             self.observer
-                .on_external_read(server, read.sent_before, has_leases);
+                .on_external_read(server, read.arrived_at, read.sent_before, has_leases);
             self.respond_with_value(read.client, read.sequence, &read.key);
         }
     }
