@@ -25,6 +25,13 @@ var orderAdvice = []string{
 	"If one goroutine sends all, look for an index that is off by one, as in the entries of AppendEntries.",
 }
 
+var lateSnapshotAdvice = []string{
+	"Why it matters: A snapshot replaces the service's state, so an old one undoes the commands after it.",
+	"Related rule: Ignore a snapshot that does not exceed what you have committed. Comparing it with",
+	"your own snapshot is not enough, because later entries can overtake InstallSnapshot.",
+	"If you check that already, let one goroutine send all messages, so that none overtakes a snapshot.",
+}
+
 var restartAdvice = []string{
 	"Why it matters: The service restarts from the Persister's snapshot, and needs every later command in order.",
 	trimRule,
@@ -58,7 +65,7 @@ func (s *server) failOrder(command applyMessage) {
 		s.checkNotErased("skipped commands after a restart")
 	}
 
-	explanation, advice := s.explainOrder(command.index), orderAdvice
+	explanation, advice := s.explainOrder(command.index)
 	next := s.nextMessages()
 	if s.mayLackSnapshot(command, next) {
 		explanation = "This is the first command after a restart, and the Persister has no snapshot that reaches up to it."
@@ -114,22 +121,22 @@ func isSnapshot(message reflect.Value) bool {
 	return flag.IsValid() && flag.Bool()
 }
 
-func (s *server) explainOrder(index int64) string {
+func (s *server) explainOrder(index int64) (explanation string, advice []string) {
 	applied := int64(s.applied)
 	stored := int64(s.learnSnapshot(s.persisted().Snapshot).index)
 	followsSnapshot := len(s.history) > 0 && s.history[len(s.history)-1].isSnapshot
 
 	switch {
 	case index <= applied && len(s.history) == 0 && applied > 0:
-		return "After a restart, the service begins with the persisted snapshot, which covers this command."
+		return "After a restart, the service begins with the persisted snapshot, which covers this command.", orderAdvice
 	case index <= applied && followsSnapshot:
-		return "The command arrived after a snapshot that already covers it."
+		return "The command arrived after a snapshot that already covers it.", orderAdvice
 	case index <= applied:
-		return "The service had already passed this index."
+		return "The service had already passed this index.", orderAdvice
 	case followsSnapshot && s.applied < s.highest:
-		return fmt.Sprintf("A late snapshot had moved the service back from index %d.", s.highest)
+		return fmt.Sprintf("A late snapshot had moved the service back from index %d.", s.highest), lateSnapshotAdvice
 	case applied < stored && stored < index:
-		return fmt.Sprintf("The command overtook the snapshot up to index %d, which is persisted but has not arrived.", stored)
+		return fmt.Sprintf("The command overtook the snapshot up to index %d, which is persisted but has not arrived.", stored), orderAdvice
 	}
-	return fmt.Sprintf("Neither the command at index %d nor a snapshot that covers it has arrived.", applied+1)
+	return fmt.Sprintf("Neither the command at index %d nor a snapshot that covers it has arrived.", applied+1), orderAdvice
 }

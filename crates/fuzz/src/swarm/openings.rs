@@ -25,7 +25,9 @@ pub(super) fn opening(implementation: &External, seed: u64) -> Option<Scenario> 
         3 if declared.snapshots => include_str!("../../openings/apply-order.raft"),
         // With this seed, no crash after the opening happens to rescue the follower.
         6 if declared.snapshots => include_str!("../../openings/follower-compacts-first.raft"),
-        // With this seed, no crash rescues the follower either, and a Go lab's calls wait longest.
+        // With this seed and the next, a Go lab's calls wait longest.
+        17 if declared.snapshots => include_str!("../../openings/late-snapshot.raft"),
+        // With this seed, no crash rescues the follower either.
         18 if declared.snapshots => include_str!("../../openings/late-refusal.raft"),
         19 => include_str!("../../openings/leader-returns.raft"),
         _ => return None,

@@ -228,7 +228,7 @@ impl Harness {
 /// Tests.
 impl Harness {
     /// Runs a random scenario for each seed, up to the lowest seed that fails. That failure is
-    /// confirmed, shrunk and recorded. Seeds 0 to 3, 6 and 18 are scripted scenarios for reads
+    /// confirmed, shrunk and recorded. Seeds 0 to 3, 6, 17 and 18 are scripted scenarios for reads
     /// and snapshots, if the implementation has those. In seed 19, a deposed leader is elected
     /// again, if the cluster may have at least five servers.
     ///

@@ -16,7 +16,7 @@ const TIMINGS: [(&str, u32, u32, u32); 6] = [
 ];
 
 /// Generates a correct lab for each of the [`TIMINGS`], one at a time.
-fn labs() -> impl Iterator<Item = Lab> {
+pub(super) fn labs() -> impl Iterator<Item = Lab> {
     TIMINGS.into_iter().map(|(style, heartbeat, min, max)| {
         println!("{style}: heartbeat {heartbeat} ms, election timeout {min} to {max} ms");
         Lab::new(2024, style, "none")
@@ -27,7 +27,7 @@ fn labs() -> impl Iterator<Item = Lab> {
 }
 
 /// A leader sends entries only with its heartbeats.
-const WAITS_FOR_HEARTBEAT: &Edits = &[(
+pub(super) const WAITS_FOR_HEARTBEAT: &Edits = &[(
     "index = r.lastIndex()\n\t\t\tr.replicate()",
     "index = r.lastIndex()",
 )];

@@ -3,6 +3,7 @@
 mod advice;
 mod busy;
 mod late_replies;
+mod late_snapshot;
 mod parts;
 mod recognition;
 mod resume;
