@@ -55,8 +55,8 @@ type lab struct {
 	isInTrial bool
 	// calls has the messages of the trials.
 	calls []*call
-	// measuredUs has the election timeouts of lone servers. If none campaigned, timeouts is a guess.
-	measuredUs []uint64
+	// measured has the election timeouts of lone servers. If none campaigned, timeouts is a guess.
+	measured measuredTimeouts
 }
 
 // parts says which parts of the lab are tested, besides elections.
@@ -197,11 +197,11 @@ func (l *lab) config() sim.Config {
 
 func (l *lab) describe() string {
 	text := fmt.Sprintf("Testing parts: %s\n", l.parts)
-	if len(l.measuredUs) == 0 {
+	if len(l.measured.all()) == 0 {
 		return text + fmt.Sprintf("A new server did not campaign within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
 	}
 
-	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", slices.Min(l.measuredUs)/1000, slices.Max(l.measuredUs)/1000)
+	text += fmt.Sprintf("Measured election timeouts: %s\n", l.measured)
 	isWithinTenPercent := 10*l.timeouts.ElectionMaxUs < 11*l.timeouts.ElectionMinUs
 	if isWithinTenPercent {
 		text += "With so narrow a range, split votes may repeat for any time, so elections that keep repeating are counted but do not fail.\n"

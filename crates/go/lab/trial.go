@@ -80,7 +80,7 @@ type output struct {
 func runTrial(l *lab) *trial {
 	l.timeouts = timeouts{ElectionMaxUs: 1_000_000}
 	first, later := measureTimeouts(l)
-	l.setTimeouts(slices.Concat(first, later))
+	l.setTimeouts(measuredTimeouts{first, later})
 
 	t := newTrial(l, trialServers)
 	t.members = []*member{{id: 1}, {id: 2}, {id: 3}}
@@ -95,7 +95,7 @@ func runTrial(l *lab) *trial {
 	// Servers that always campaign within a heartbeat of their start have not waited for a timeout.
 	own := &l.timeouts
 	if len(later) > 0 && slices.Max(first) <= max(own.HeartbeatUs, minTimeoutUs) {
-		l.setTimeouts(later)
+		l.setTimeouts(measuredTimeouts{laterUs: later})
 	}
 
 	// The simulator needs plausible settings, whatever was measured.
@@ -137,8 +137,9 @@ func measureTimeouts(l *lab) (first, later []uint64) {
 	return first, later
 }
 
-func (l *lab) setTimeouts(times []uint64) {
-	l.measuredUs = times
+func (l *lab) setTimeouts(measured measuredTimeouts) {
+	l.measured = measured
+	times := measured.all()
 	if len(times) == 0 {
 		times = []uint64{300_000, 600_000}
 	}

@@ -257,7 +257,24 @@ fn timeouts_of_each_id_and_of_later_terms_are_measured() {
         &format!("rand.Intn(1) + {fixed}"),
     );
 
-    assert_says(&lab.detected(""), &["timeouts: 300 to 560 ms"]);
+    let ranges = "timeouts: 500 to 560 ms (the first after a start: 300 to 360 ms)";
+    assert_says(&lab.detected(""), &[ranges]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn short_first_timer_is_set_apart_from_the_timeouts() {
+    let lab = Lab::with_flaw("none");
+    assert!(!lab.detected("").contains("after a start"));
+
+    let short = "r.load(); r.deadline = time.Now().Add(time.Duration(25+rand.Intn(300)) * 1e6)";
+    let text = lab
+        .with("r.load()\n\tr.resetDeadline()", short)
+        .detected("");
+    let range = after(&text, "Measured election timeouts:");
+    let shortest: u32 = range.split(' ').next().unwrap().parse().unwrap();
+    assert!(shortest >= 300, "{range}");
+    assert_says(range, &["ms (the first after a start: "]);
 }
 
 #[test]
