@@ -23,6 +23,7 @@ mod recording_file;
 mod render;
 mod run;
 mod run_length;
+mod saved_failure;
 mod scenario_or_link;
 mod shell;
 mod stages;

@@ -159,6 +159,12 @@ impl ProgramArguments {
         format!("raftworks run {{file}} {}", words.join(" "))
     }
 
+    /// Returns the command line that runs the scenario at `path` against the program.
+    pub(crate) fn command_for(&self, path: &Path) -> String {
+        let file = shell_quote(path.display().to_string());
+        self.run_command().replacen("{file}", &file, 1)
+    }
+
     /// Formats a failure that is [an error](is_error), with the command that reproduces it.
     pub(crate) fn error(&self, failure: &Failure) -> String {
         let seed = failure.seed;
@@ -169,8 +175,7 @@ impl ProgramArguments {
         }
 
         if let Some(path) = &failure.scenario_path {
-            let file = shell_quote(path.display().to_string());
-            let command = self.run_command().replacen("{file}", &file, 1);
+            let command = self.command_for(path);
             message = with_help(&message, &format!("reproduce this with {command}"));
         }
         message

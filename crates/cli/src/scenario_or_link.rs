@@ -43,19 +43,25 @@ impl RunSourceArguments {
 
     /// Returns the run at its start and, for a link, the time that the link points to.
     pub(crate) fn open(&self) -> Result<(Run, Option<Time>), String> {
+        let (run, link_time, _) = self.open_with_text()?;
+        Ok((run, link_time))
+    }
+
+    /// Like [`RunSourceArguments::open`], but also returns the scenario's text.
+    pub(crate) fn open_with_text(&self) -> Result<(Run, Option<Time>, String), String> {
         if let Some(link) = &self.link {
             return open_link(link);
         }
 
         let file = self.file().unwrap_or(Path::new(crate::STANDARD_INPUT));
-        let scenario = Arc::new(input::scenario(file)?);
+        let (scenario, text) = input::scenario_with_text(file)?;
         let seed = self.seed.unwrap_or(scenario.seed);
-        Ok((Run::new(scenario, seed), None))
+        Ok((Run::new(Arc::new(scenario), seed), None, text))
     }
 }
 
 /// Decodes a link, and warns if its run differs from the one that its author saw.
-fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
+fn open_link(url: &str) -> Result<(Run, Option<Time>, String), String> {
     let url = url.trim();
     let Some((_, fragment)) = url.split_once('#') else {
         return Err(with_help("the link has no # fragment", COPY_AGAIN_HELP));
@@ -74,7 +80,7 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
 
     let run = Run::replay(Arc::clone(run.scenario()), link.seed, link.actions);
     let run = run.with_captions(link.captions.as_deref());
-    Ok((run, Some(Time(link.time_us))))
+    Ok((run, Some(Time(link.time_us)), link.source.text().to_owned()))
 }
 
 fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {

@@ -6,12 +6,13 @@
 //!
 //! - `seeds`: ranges of seeds.
 //! - `run_seed`, `core_run` and `failure`: run one seed.
-//! - `setup`: tells different searches apart.
+//! - `setup` and `command_digest`: tell different searches apart.
 //! - `chunks`, `result_file` and `totals`: group, store and add up the results.
 //! - `shrink` and `shrink_all`: minimize failures.
 //! - `program`: the parts for testing a program.
 
 mod chunks;
+mod command_digest;
 mod core_run;
 mod failure;
 mod program;
@@ -29,6 +30,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use command_digest::CommandDigest;
 use program::ProgramSearch;
 use raftworks_fuzz::Verdict;
 use raftworks_harness::{Harness, Pool, Report, SeedQuota};
@@ -100,12 +102,14 @@ const NOT_FOR_CONFORMANCE: [&str; 6] = [
 ];
 
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
+    let mut command = None;
     if let Some(path) = &arguments.json_lines {
         Inputs::default()
             .file(arguments.file.as_deref())
             .program(&arguments.program.command)
             .refuse("--json-lines", Some(path))?;
         result_file::refuse_other_file(path)?;
+        command = CommandDigest::of(&arguments.program);
     }
 
     let mut source = arguments.source.source(arguments.file.as_deref())?;
@@ -130,13 +134,14 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         result_file::refuse_other_search(path, &FuzzSetup::of(&source), seeds)?;
     }
 
-    let totals = resume(arguments, &source)?;
+    let totals = resume(arguments, &source, &mut command)?;
     let mut fuzzer = Fuzzer {
         arguments,
         is_resumed: totals.seeds() > 0,
         totals,
         source: Arc::new(source),
         program,
+        command,
         stop,
     };
     let throughput = fuzzer.search()?;
@@ -151,8 +156,12 @@ fn required_seeds(arguments: &FuzzArguments, source: &FuzzSource) -> Option<Seed
     Some(arguments.seeds.unwrap_or(DEFAULT_SEEDS))
 }
 
-/// Returns the results that `--resume` starts from.
-fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, String> {
+/// Returns the results that `--resume` starts from, and sets `command` to the one that they have.
+fn resume(
+    arguments: &FuzzArguments,
+    source: &FuzzSource,
+    command: &mut Option<CommandDigest>,
+) -> Result<FuzzTotals, String> {
     let mut totals = FuzzTotals::default();
     if arguments.resume
         && let Some(path) = &arguments.json_lines
@@ -160,6 +169,9 @@ fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, 
     {
         totals.add_file(path)?;
         totals.check_source(source)?;
+        if let Some(current) = command.take() {
+            *command = Some(current.resume(&arguments.program, path)?);
+        }
     }
     Ok(totals)
 }
@@ -173,6 +185,8 @@ struct Fuzzer<'a> {
     is_resumed: bool,
     /// `None` if the servers run the core.
     program: Option<ProgramSearch>,
+    /// The program's command line, if the results are written to a file.
+    command: Option<CommandDigest>,
     /// Set by Ctrl-C.
     stop: Arc<AtomicBool>,
 }
@@ -216,7 +230,9 @@ impl Fuzzer<'_> {
             let failures = totals.failures().len() + record.failures.len();
             search.bar.set_message(failure_count(failures));
             if let Some(writer) = &mut writer {
-                writer.write(&record.to_json())?;
+                let mut line = record.clone();
+                line.command.clone_from(&self.command);
+                writer.write(&line.to_json())?;
             }
             totals.add(record, "this run")
         })?;
@@ -304,6 +320,9 @@ impl Fuzzer<'_> {
         if let Some(program) = &self.program {
             json["implementation"] = program.to_json(explained);
         }
+        if let Some(saved) = &self.source.saved_failure {
+            json["reproduce"] = saved.reproduce.as_str().into();
+        }
         print_json(&json)?;
         Ok(success_if(verdict == Verdict::Passed))
     }
@@ -318,8 +337,12 @@ impl Fuzzer<'_> {
     }
 
     /// Returns the line with the command that repeats the first inconclusive seed. It is empty after
-    /// a failure, which matters more.
+    /// a failure, which matters more. A program's saved failure has its own command.
     fn reproduce_inconclusive(&self) -> String {
+        if let Some(saved) = &self.source.saved_failure {
+            return saved.text();
+        }
+
         let tally = &self.totals.tally;
         match &tally.first_inconclusive {
             Some(run) if tally.failing == 0 => {

@@ -8,6 +8,7 @@ use raftworks_harness::Tally;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::command_digest::CommandDigest;
 use super::failure::FuzzFailure;
 use super::run_seed::SeedResult;
 use super::seeds::SeedRange;
@@ -29,6 +30,9 @@ pub(crate) struct FuzzRecord {
     version: u64,
     #[serde(flatten)]
     pub(super) setup: FuzzSetup,
+    /// Present in the search of a program.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) command: Option<CommandDigest>,
     #[serde(flatten)]
     pub(crate) seeds: SeedRange,
     pub(crate) events: u64,
@@ -47,6 +51,7 @@ impl FuzzRecord {
         FuzzRecord {
             version: VERSION,
             setup: setup.clone(),
+            command: None,
             seeds: SeedRange { from, to: from },
             events: 0,
             digest: 0,

@@ -7,13 +7,14 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_fuzz::{SwarmProfile, is_waived, must_check_recovery, swarm};
+use raftworks_fuzz::{InconclusiveReason, SwarmProfile, is_waived, must_check_recovery, swarm};
 use raftworks_harness::{FailingRuns, Harness, Tally, Trial};
 use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 
 use super::core_run::{CoreRun, run_scenario_file, swarm_run};
 use super::failure::FuzzFailure;
+use crate::saved_failure::SavedFailure;
 use crate::{input, program};
 
 /// The options that determine the scenario for each seed.
@@ -79,8 +80,13 @@ impl SourceArguments {
         disabled_rules.sort_unstable();
         disabled_rules.dedup();
 
+        let mut saved_failure = None;
         let kind = match file {
-            Some(path) => SourceKind::Scenario(Arc::new(input::scenario(path)?)),
+            Some(path) => {
+                let (scenario, text) = input::scenario_with_text(path)?;
+                saved_failure = SavedFailure::of(&text, &scenario);
+                SourceKind::Scenario(Arc::new(scenario))
+            }
             None => SourceKind::Swarm(SwarmProfile {
                 membership: self.profile == ProfileName::Swarm,
                 ..SwarmProfile::default()
@@ -99,6 +105,7 @@ impl SourceArguments {
             protection: self.protection,
             target: self.property,
             program: None,
+            saved_failure,
         })
     }
 }
@@ -121,6 +128,8 @@ pub(crate) struct FuzzSource {
     pub(super) target: Option<ShrinkTarget>,
     /// The program that runs in place of the core.
     program: Option<Harness>,
+    /// The scenario's header, if it is the failure of a program and the core runs instead.
+    pub(super) saved_failure: Option<SavedFailure>,
 }
 
 enum SourceKind {
@@ -176,6 +185,7 @@ impl FuzzSource {
         }
 
         self.program = Some(harness.clone());
+        self.saved_failure = None;
         Ok(harness)
     }
 
@@ -193,6 +203,9 @@ impl FuzzSource {
         if let Some(harness) = &self.program {
             name.push_str(" on ");
             name.push_str(&program::source_name(harness));
+        }
+        if self.saved_failure.is_some() {
+            name.push_str(" without its program");
         }
         for rule in &self.disabled_rules {
             name.push_str(" without ");
@@ -280,6 +293,9 @@ impl FuzzSource {
     fn core_result(&self, seed: u64, run: CoreRun) -> SeedResult {
         let mut failures = run.failures;
         let mut inconclusive = run.inconclusive;
+        if self.saved_failure.is_some() {
+            inconclusive = Some(InconclusiveReason::WithoutProgram);
+        }
         if let Some(target) = self.target {
             failures.retain(|failure| failure.target() == Some(target));
             inconclusive = inconclusive.filter(|reason| reason.matters_to(self.target));

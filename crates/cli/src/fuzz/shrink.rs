@@ -1,6 +1,6 @@
 //! `raftworks shrink`: minimizes a failing scenario.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -112,9 +112,17 @@ fn shrink_program(
 
     let detail = failure.detail.replace(['\n', '\r'], " ");
     let name = failure.kind.name();
+    let file = arguments.output.as_deref().unwrap_or(Path::new("FILE"));
+    let command = arguments
+        .program
+        .command_for(file)
+        .replace(char::is_control, " ");
     write_result(
         arguments,
-        &format!("# {name}: {detail}\n{}", failure.scenario),
+        &format!(
+            "# {name}: {detail}\n# Reproduce: {command}\n{}",
+            failure.scenario
+        ),
     )?;
     status(report.body().trim());
     Ok(SUCCESS)

@@ -59,6 +59,11 @@ impl Inputs {
         self
     }
 
+    /// Returns the paths that may be inputs. They need not exist.
+    pub(crate) fn paths(&self) -> &[PathBuf] {
+        &self.paths
+    }
+
     /// Fails if `output`, the value of `option`, is one of the inputs under any name.
     pub(crate) fn refuse(&self, option: &str, output: Option<&Path>) -> Result<(), String> {
         match output {
