@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use raftworks_sim::SplitMix64;
 
-use crate::common::servers::{Servers, last_line};
-use crate::common::{file, json, json_lines, raftworks, stdout, unused_path};
+use crate::common::servers::{Servers, last_line, parse};
+use crate::common::{file, json, json_lines, raftworks, stdout, unused_path, words};
 
 /// Lines 1 and 2 of each scenario.
 const SETUP: &str = "servers 3\nuntil 3s\n";
@@ -341,6 +341,44 @@ fn a_list_that_reads_as_english_is_no_pass() {
 }
 
 #[test]
+fn bench_is_inconclusive_if_it_measured_a_run_without_its_fault() {
+    let bench = |steps: &str, options: &str| {
+        let path = file("a.raft", format!("{SETUP}client\n{steps}\n").as_bytes());
+        let options = format!("--metric latency --seeds 0..8 {options}");
+        raftworks(&[&["bench", &path][..], &words(&options)].concat())
+    };
+
+    for (steps, verdict) in [
+        (
+            "at 15s crash leader",
+            "the fault on line 4 never took effect",
+        ),
+        (
+            "at 1s slow 2 followers 1ms",
+            "line 4 cannot test what it says",
+        ),
+    ] {
+        let output = bench(steps, "");
+        assert_eq!(output.status.code(), Some(1));
+        assert!(stdout(&output).contains("\n? line 4: "));
+        assert_eq!(
+            last_line(&stdout(&output)),
+            format!("INCONCLUSIVE: {verdict}")
+        );
+
+        let output = bench(steps, "--json");
+        assert_eq!(output.status.code(), Some(1));
+        assert_eq!(parse(&output)["untested_lines"][0]["line"], 4);
+    }
+
+    // Only some seeds have a leader in time, and expectations play no part.
+    let steps = "at 200ms crash leader\nat 1ms remove 3\nexpect never a=1 from 0s to 1s";
+    let output = bench(steps, "");
+    assert!(output.status.success());
+    assert!(stdout(&output).contains("Note: the step on line 5 never took effect."));
+}
+
+#[test]
 fn a_search_for_one_property_disregards_the_expectations() {
     let text =
         format!("{SETUP}at 1s crash all\nexpect leader by 3s\nexpect never a=1 from 0s to 1s");
@@ -350,18 +388,39 @@ fn a_search_for_one_property_disregards_the_expectations() {
 
 #[test]
 fn a_file_with_the_shrinkers_header_keeps_its_verdict() {
-    let body = "title \"\"\nabout \"\"\nseed 1\nuntil 1s\nat 1ms crash 2 followers\n\
-        at 2ms rollback 1\nexpect never a=1 from 0s to 1s\n";
-    let verdict = |header: &str| Servers::CORE.run(&format!("{header}{body}")).1["verdict"].clone();
+    let text =
+        "until 1s\nat 1ms crash 2 followers\nat 2ms rollback 1\nexpect never a=1 from 0s to 1s";
+    let printed = raftworks_harness::Scenario::parse(text)
+        .unwrap()
+        .to_string();
+    let run = |header: &str, body: &str| Servers::CORE.run(&format!("{header}{body}")).1;
+
+    let core = "# S1 and S2 both lead term 1\n# after event 93 at 0.412 s\n";
+    assert_eq!(run(core, &printed)["verdict"], "passed");
+    // These lack only their program.
     for header in [
-        "# S1 and S2 both lead term 1\n# after event 93 at 412.000 ms\n",
-        "# Election Safety: S1 and S2 both lead term 1\n",
+        "# Hang: S1\n",
         "# my-raft 0.1: Apply Order: entry 3 came first\r\n",
     ] {
-        assert_eq!(verdict(header), "passed", "{header}");
+        assert_eq!(
+            run(header, &printed)["untested_lines"],
+            serde_json::json!([])
+        );
     }
-    for comment in ["", "# Outage: the disk was restored\n", "# Liveness\n"] {
-        assert_eq!(verdict(comment), "inconclusive", "{comment}");
+
+    for (comment, body) in [
+        ("# Outage: the disk was restored\n", &*printed),
+        ("# Liveness: the cluster must recover\n", text),
+        ("# after event logs were lost at 9\n", text),
+    ] {
+        assert_eq!(
+            run(comment, body)["untested_lines"]
+                .as_array()
+                .unwrap()
+                .len(),
+            3,
+            "{comment}"
+        );
     }
 }
 

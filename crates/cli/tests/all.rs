@@ -2,6 +2,7 @@
 
 mod account;
 mod captions;
+mod challenges;
 mod common;
 mod document;
 mod earlier_results;
@@ -36,7 +37,9 @@ mod rasterize;
 mod regions;
 mod render;
 mod run;
+mod saved_failures;
 mod shrink;
+mod skipped_requests;
 mod spellings;
 mod stages;
 mod verdicts;

@@ -77,6 +77,7 @@ pub use expectation_failure::{
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use flaw::{Flaw, MisleadingList, flaws};
 pub use format::{format, respell};
+pub use header::Header;
 pub use impossible_log::ImpossibleLog;
 pub use keywords::CLIENT_CLAUSES;
 pub use lines::lines;

@@ -84,7 +84,7 @@ impl SourceArguments {
         let kind = match file {
             Some(path) => {
                 let (scenario, text) = input::scenario_with_text(path)?;
-                saved_failure = SavedFailure::of(&text, &scenario);
+                saved_failure = SavedFailure::of(&text);
                 SourceKind::Scenario(Arc::new(scenario))
             }
             None => SourceKind::Swarm(SwarmProfile {

@@ -1,5 +1,6 @@
 //! Prints the report of an experiment as text, JSON or CSV.
 
+use raftworks_fuzz::Verdict;
 use raftworks_labs::experiment::csv::CsvWriter;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
@@ -37,15 +38,15 @@ pub(super) trait PrintableReport {
 }
 
 pub(super) struct ReportVerdict {
-    pub(super) passed: bool,
-    /// The text after `PASSED` or `FAILED`.
+    pub(super) verdict: Verdict,
+    /// The text after the verdict.
     pub(super) summary: String,
 }
 
 impl ReportVerdict {
     pub(super) fn failed(summary: String) -> ReportVerdict {
         ReportVerdict {
-            passed: false,
+            verdict: Verdict::Failed,
             summary,
         }
     }
@@ -76,13 +77,11 @@ pub(super) fn print_report(
     let verdict = report.verdict();
 
     // The other formats have no place for the verdict line.
-    if let Some(ReportVerdict {
-        passed: false,
-        summary,
-    }) = &verdict
+    if let Some(ReportVerdict { verdict, summary }) = &verdict
+        && *verdict != Verdict::Passed
         && !matches!(format, ReportFormat::Text)
     {
-        output::status(&format!("FAILED: {summary}"));
+        output::status(&format!("{verdict}: {summary}"));
     }
 
     match format {
@@ -91,14 +90,16 @@ pub(super) fn print_report(
             let notes: String = notes.into_iter().map(|note| note + "\n").collect();
             print(&format!("{title}\n{}{notes}", table(&rows)))?;
             match &verdict {
-                Some(verdict) => return output::verdict(verdict.passed, &verdict.summary),
+                Some(verdict) => return output::verdict(verdict.verdict, &verdict.summary),
                 None => print(&reproduce_hint())?,
             }
         }
         ReportFormat::JsonLines => print_data(&to_json_lines(&records_with_command(report)))?,
         ReportFormat::Csv => print_data(&to_csv(&records_with_command(report)))?,
     }
-    Ok(success_if(verdict.is_none_or(|verdict| verdict.passed)))
+    Ok(success_if(
+        verdict.is_none_or(|last| last.verdict == Verdict::Passed),
+    ))
 }
 
 fn records_with_command(report: &impl PrintableReport) -> Vec<Value> {

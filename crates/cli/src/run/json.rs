@@ -8,6 +8,7 @@ use raftworks_scenario::analysis::report::{
 use raftworks_sim::{Protection, Rule};
 use serde::Serialize;
 
+use super::attempt::Attempt;
 use super::explain::Explanation;
 use super::program::ProgramResult;
 use super::result::RunResult;
@@ -40,6 +41,10 @@ struct RunReport<'a> {
     crdt: Option<serde_json::Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     challenge_error: Option<&'a String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    challenge: Option<&'a Attempt>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reproduce: Option<&'a String>,
     skipped: &'a [SkippedStep],
     skipped_faults: u64,
     /// The lines of the steps that were never triggered.
@@ -121,8 +126,9 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         warnings: world.warnings().iter().map(ViolationReport::from).collect(),
         finding: world.abort_reason().map(ToString::to_string),
         recovery: result.recovery.verdict().map(|verdict| RecoveryReport {
-            holds: verdict.holds(),
-            waived: !verdict.guaranteed,
+            // A check that is neither required nor waived has no result.
+            holds: verdict.holds() && (verdict.guaranteed || result.waived_liveness()),
+            waived: result.waived_liveness(),
             detail: verdict.to_string(),
         }),
         expectations: result
@@ -141,6 +147,8 @@ pub(crate) fn report(result: &RunResult) -> impl Serialize {
         attack: AttackReport::from_world(world),
         crdt: result.crdt.as_ref().map(super::crdt::as_json),
         challenge_error: result.solution.as_ref().err(),
+        challenge: result.attempt.as_ref(),
+        reproduce: result.saved_failure.as_ref().map(|saved| &saved.reproduce),
         skipped: &result.skipped,
         skipped_faults: result.lines.account.skipped_faults(),
         waiting: skipped_steps::untriggered_lines(world),

@@ -3,6 +3,7 @@
 //!
 //! - `result`: the result and its verdict.
 //! - `report`, `summary` and `json`: the result as text, as one line, and as JSON.
+//! - `attempt`: a player's result in a challenge.
 //! - `explain`: the report that `--explain` prints.
 //! - `crdt`: the comparison with CRDTs.
 //! - `event_log` and `events`: the file that `--events` writes, and its lines.
@@ -10,6 +11,7 @@
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
 
+mod attempt;
 mod crdt;
 mod event_log;
 mod events;
@@ -41,12 +43,14 @@ use crate::STANDARD_INPUT;
 use crate::built_in;
 use crate::output::{self, Inputs, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
+use crate::run::attempt::Attempt;
 use crate::run::event_log::EventLog;
 use crate::run::explain::Explanation;
 use crate::run::lines::LineAccount;
 use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::result::RunResult;
 use crate::run::skipped_steps::SkippedStep;
+use crate::saved_failure::SavedFailure;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::parse_duration;
 
@@ -103,7 +107,8 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
         return Ok(success_if(verdict == Verdict::Passed));
     }
 
-    let text = report::text(&result);
+    let mut text = report::text(&result);
+    text.extend(result.saved_failure.as_ref().map(SavedFailure::text));
     let summary = summary::summarize(&result);
 
     // End the program first, so that its standard error cannot follow the verdict.
@@ -125,9 +130,11 @@ fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run
 }
 
 fn run_scenario(arguments: &RunArguments) -> Result<RunResult, String> {
-    let (run, link_time) = arguments.played.open()?;
+    let (run, link_time, text) = arguments.played.open_with_text()?;
     let Some(harness) = arguments.program.start(Some(status), None)? else {
-        return play(arguments, run, link_time, None);
+        let mut result = play(arguments, run, link_time, None)?;
+        result.saved_failure = SavedFailure::of(&text);
+        return Ok(result);
     };
 
     let written_end = run.scenario().until;
@@ -173,7 +180,12 @@ fn play(
 
     let scenario = Arc::clone(run.scenario());
     let end = scenario.until.max(link_time.unwrap_or_default());
-    let until = arguments.until.unwrap_or(end);
+    let is_attempt = harness.is_none() && Attempt::is_in(&scenario, link_time.is_some());
+    let until = match arguments.until {
+        Some(until) => until,
+        None if is_attempt => Attempt::end(&run, end),
+        None => end,
+    };
     let crdt = match ExampleApp::from_scenario(&scenario) {
         Some(app) if until >= scenario.until && harness.is_none() => {
             Some(comparison::compare(app, run.fork()))
@@ -195,7 +207,7 @@ fn play(
         observers.observe(&run)?;
         crate::progress::update_time(run.world().now(), until);
     }
-    observers.finish(run, until, crdt)
+    observers.finish(run, until, crdt, is_attempt)
 }
 
 /// Everything that follows a run event by event.
@@ -270,6 +282,7 @@ impl<'a> Observers<'a> {
         run: Run,
         until: Time,
         crdt: Option<comparison::CrdtComparison>,
+        is_attempt: bool,
     ) -> Result<RunResult, String> {
         if let Some(log) = self.log {
             log.finish()?;
@@ -287,7 +300,9 @@ impl<'a> Observers<'a> {
         let explanation = self
             .history
             .map(|history| Explanation::new(&history, &run, until));
-        let solution = if run.scenario().challenge != Challenge::default() && program.is_none() {
+        let attempt = Attempt::of(run.world()).filter(|_| is_attempt);
+        let has_challenge = run.scenario().challenge != Challenge::default();
+        let solution = if has_challenge && program.is_none() && !is_attempt {
             challenges::check_solution(&run)
         } else {
             Ok(None)
@@ -305,6 +320,8 @@ impl<'a> Observers<'a> {
             recovery: self.recovery,
             program,
             solution,
+            attempt,
+            saved_failure: None,
         })
     }
 }

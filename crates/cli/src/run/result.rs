@@ -7,10 +7,12 @@ use raftworks_labs::crdt::comparison::CrdtComparison;
 use raftworks_scenario::{ExpectationResult, Run};
 use raftworks_sim::Time;
 
+use super::attempt::Attempt;
 use super::explain::Explanation;
 use super::lines::LineAccount;
 use super::program::ProgramResult;
 use super::skipped_steps::SkippedStep;
+use crate::saved_failure::SavedFailure;
 
 pub(crate) struct RunResult {
     /// The run, with its playhead at the end.
@@ -34,6 +36,10 @@ pub(crate) struct RunResult {
     /// The result of checking a challenge: the number of moves in its solution, or an error if the
     /// challenge is faulty. `Ok(None)` if there was no solution to check.
     pub(crate) solution: Result<Option<u32>, String>,
+    /// The player's result, if the run is an attempt at a challenge.
+    pub(crate) attempt: Option<Attempt>,
+    /// The scenario's header, if it is the failure of a program and the core ran instead.
+    pub(crate) saved_failure: Option<SavedFailure>,
 }
 
 impl RunResult {
@@ -49,8 +55,11 @@ impl RunResult {
 
     /// Returns what the run left undone, unless it failed.
     pub(crate) fn inconclusive_reason(&self) -> Option<String> {
-        if self.has_failed() {
+        if self.has_failed() || self.attempt.is_some() {
             return None;
+        }
+        if self.saved_failure.is_some() {
+            return Some(InconclusiveReason::WithoutProgram.to_string());
         }
         let reason = match &self.program {
             Some(program) => program.inconclusive_reason(),
@@ -86,6 +95,9 @@ impl RunResult {
     }
 
     fn has_failed(&self) -> bool {
+        if let Some(attempt) = &self.attempt {
+            return !attempt.is_solved();
+        }
         // Only a program's monitor knows which of its failures are known ones.
         if let Some(program) = &self.program {
             return program.failure().is_some();

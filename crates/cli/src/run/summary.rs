@@ -11,6 +11,9 @@ use crate::output::counted;
 
 /// Summarizes the result for the verdict line, followed by what the run has left out.
 pub(crate) fn summarize(result: &RunResult) -> String {
+    if let Some(attempt) = &result.attempt {
+        return attempt.summary();
+    }
     let mut parts = vec![verdict_summary(result)];
     let account = &result.lines.account;
     parts.extend(skipped_faults_text(account.skipped_faults()));

@@ -35,6 +35,8 @@ pub enum InconclusiveReason {
     },
     /// The scenario has no expectations, and the run ended before one of its steps.
     UnreachedStep,
+    /// The scenario is the saved failure of another implementation, but the core ran instead.
+    WithoutProgram,
 }
 
 impl InconclusiveReason {
@@ -103,6 +105,7 @@ impl InconclusiveReason {
         match self {
             InconclusiveReason::EventLimit
             | InconclusiveReason::Aborted
+            | InconclusiveReason::WithoutProgram
             | InconclusiveReason::UnreachedStep => true,
             InconclusiveReason::UncheckedRecovery | InconclusiveReason::SlowElection => {
                 matches!(target, None | Some(ShrinkTarget::DoesNotRecover))
@@ -132,6 +135,9 @@ impl fmt::Display for InconclusiveReason {
                 "the run ended before every expectation was decided"
             }
             InconclusiveReason::UnreachedStep => "a step of the scenario was never reached",
+            InconclusiveReason::WithoutProgram => {
+                "the scenario is a saved failure of another implementation, which did not run"
+            }
         })
     }
 }

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::Path;
 
+use raftworks_scenario::Header;
 use raftworks_scenario::recording::Recording;
 
 use super::{Harness, environment};
@@ -15,10 +16,6 @@ use crate::shell::shell_quote;
 const MAX_STEM_BYTES: usize = 120;
 
 impl Harness {
-    /// The instruction that stands for a command in a saved scenario. The CLI recognizes it.
-    #[doc(hidden)]
-    pub const REPRODUCE_IN_RUST: &str = "pass the scenario to `Harness::run_file`";
-
     /// Writes the scenario of `failure`, and stores its path. In its name, `suffix` follows the
     /// seed. Returns whether the file is new.
     pub(super) fn save_scenario(
@@ -51,7 +48,7 @@ impl Harness {
     /// Returns the comment line that says how to run the scenario at `path`.
     fn reproduce_comment(&self, path: &Path) -> String {
         let Some(command) = &self.run_command else {
-            return format!("# Reproduce: {}\n", Harness::REPRODUCE_IN_RUST);
+            return format!("# Reproduce: {}\n", Header::REPRODUCE_IN_RUST);
         };
         let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
         format!("# Reproduce: {}\n", command.replace(char::is_control, " "))

@@ -206,7 +206,7 @@ fn parse_with_names(text: &str, names: &[&str], max_errors: usize) -> (Scenario,
     });
 
     extend_to_saved_actions(&mut scenario);
-    scenario.is_generated = crate::header::has_shrinker_header(text);
+    scenario.is_generated = crate::header::Header::of(text).is_some();
     (scenario, errors)
 }
 

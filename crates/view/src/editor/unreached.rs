@@ -115,7 +115,7 @@ mod tests {
             "at 1s tap 1 -> 2\nat 2s replay append from 1 to 2",
             "option snapshots 10\nwhen snapshot crash all",
             "at 1s event 9 rollback 2",
-            "# Hang: S1\n# Reproduce: raftworks run a.raft -- raft\nat 15s crash all",
+            "# Reproduce: raftworks run a.raft -- raft\nat 15s crash all",
         ] {
             assert_eq!(marks(text), [""; 0], "{text}");
         }

@@ -1,6 +1,7 @@
 //! `raftworks bench` simulates a scenario with many random seeds and reports statistics for one
 //! metric. It can repeat the measurement with different settings to compare them.
 
+mod account;
 mod load;
 mod overrides;
 mod preset;
@@ -19,6 +20,7 @@ use raftworks_labs::failover::reproduction::Reproduction;
 use raftworks_labs::performance::benchmark::Benchmark;
 use raftworks_labs::performance::load_test::{LoadReport, LoadTest};
 
+use self::account::{AccountedReport, account_of};
 use super::experiment_output::{PrintableReport, ReportFormat, print_report};
 use super::experiment_runner::{check_complete, run_experiment};
 use crate::diagnostic::with_help;
@@ -117,8 +119,13 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     };
 
     let Measurement::Metric(metric) = arguments.metric else {
-        let report = run_load_test(&load_test(file, arguments)?)?;
-        return print_and_draw(&report, |size| report.chart(None, size), arguments);
+        let test = load_test(file, arguments)?;
+        let report = run_load_test(&test)?;
+        let accounted = AccountedReport {
+            report: &report,
+            accounts: vec![(String::new(), account_of(&test.series()[0])?)],
+        };
+        return print_and_draw(&accounted, |size| report.chart(None, size), arguments);
     };
 
     let benchmark = Benchmark {
@@ -127,12 +134,22 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         swept: arguments.swept.clone(),
         seeds: arguments.seeds.unwrap_or(DEFAULT_SEEDS).range(),
     };
-    let results = run_experiment(&benchmark.series())?;
+    let series = benchmark.series();
+    let results = run_experiment(&series)?;
     for trials in &results {
         check_complete(trials)?;
     }
-    let report = benchmark.report(&results);
-    print_and_draw(&report, |size| report.chart(size), arguments)
+
+    let mut accounts = Vec::new();
+    for (variant, series) in benchmark.variants.iter().zip(&series) {
+        accounts.push((variant.name.clone(), account_of(series)?));
+    }
+    let report = &benchmark.report(&results);
+    print_and_draw(
+        &AccountedReport { report, accounts },
+        |size| report.chart(size),
+        arguments,
+    )
 }
 
 fn load_test(file: &Path, arguments: &BenchArguments) -> Result<LoadTest, String> {

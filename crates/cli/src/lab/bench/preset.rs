@@ -56,7 +56,7 @@ impl PrintableReport for ReproductionReport {
              {skipped} not compared"
         );
         Some(ReportVerdict {
-            passed: differed == 0 && matched + close > 0,
+            verdict: (differed == 0 && matched + close > 0).into(),
             summary,
         })
     }

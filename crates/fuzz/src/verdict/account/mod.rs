@@ -112,6 +112,11 @@ impl Account {
         counts.fold(0, u64::saturating_add)
     }
 
+    /// Returns whether a step has not taken effect yet, so that another run could add something.
+    pub fn has_idle_steps(&self) -> bool {
+        !self.idle_steps.is_empty()
+    }
+
     /// Returns whether the scenario has tested what it says.
     pub fn is_in_order(&self, scope: Scope) -> bool {
         self.flaws.is_empty() && self.missing_faults(scope).is_empty()
