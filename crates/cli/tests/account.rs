@@ -63,7 +63,8 @@ fn a_fault_that_never_takes_effect_is_no_pass() {
         ("at 4s every 1s crash all", "write a later “until”"),
         ("when snapshot crash all", "“option snapshots 10”"),
         ("when transfer crash all", "an event that never happened"),
-        ("at 1ms crash leader", "“when leader crash leader”"),
+        ("at 1ms crash leader", "“then when commit”"),
+        ("at 1ms crash learners", "wait with a trigger"),
         ("at 1s partition up | rest", "all servers are on one side"),
         ("at 1s replay append from 1 to 2", "an earlier “tap”"),
         (

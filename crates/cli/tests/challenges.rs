@@ -166,8 +166,8 @@ fn a_win_counts_the_moves_of_the_player() {
 fn a_win_does_not_depend_on_the_solution_or_the_expectations_of_the_author() {
     for line in [
         "solution campaign 3",
-        "expect never leader",
-        "expect leader 2 by 1min",
+        "expect never leader from 0s to 1s",
+        "expect leader 3 by 10s",
     ] {
         Played::new(&format!("{ELECT}{line}\n"), &[(100, "campaign 2")])
             .assert_ends_with("PASSED: solved in 1 move, par 1");

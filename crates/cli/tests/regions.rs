@@ -87,8 +87,13 @@ fn replacing_a_server_does_not_bring_the_regions_together() {
 fn earlier_links_replay_differently_only_with_both_a_distance_and_an_added_server() {
     for (link, differs) in [
         (
-            "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Alink+1+%3C-%3E+2+3+distance+9ms%0Aat+1s+add+server%0A&seed=1&at=358&time=2000000&digest=ef9536f741cc5b27",
+            "#v=2&engine=0.1.0&text=servers+3%0Auntil+3s%0Alatency+10ms%0Alink+1+%3C-%3E+3+distance+9ms%0Aat+1ms+campaign+1%0Aat+1s+add+server%0Aat+2s+transfer+3%0A&seed=1&at=433&time=3000000&digest=11eb614893d2fa9e",
             true,
+        ),
+        // This server talks only to the leader, and was at no distance from it before either.
+        (
+            "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Alink+1+%3C-%3E+2+3+distance+9ms%0Aat+1s+add+server%0A&seed=1&at=358&time=2000000&digest=ef9536f741cc5b27",
+            false,
         ),
         (
             "#v=2&engine=0.1.0&text=servers+3%0Auntil+2s%0Aclient+near+2%0Alink+1+%3C-%3E+2+3+distance+9ms%0A&seed=1&at=282&time=2000000&digest=52d2c0942ec44044",

@@ -72,7 +72,7 @@ fn other_comments_keep_a_pass() {
 
 #[test]
 fn a_failure_of_the_core_stays_one() {
-    let text = format!("# Reproduce: {COMMAND}\n{SHORT}expect never leader\n");
+    let text = format!("# Reproduce: {COMMAND}\n{SHORT}expect never leader from 0s to 1s\n");
     let output = raftworks(&["run", &file("a.raft", text.as_bytes())]);
     assert_contains(&exits_with(1, &output), &[COMMAND, "FAILED: 1 of 1"]);
 }

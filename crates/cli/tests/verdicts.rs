@@ -151,7 +151,7 @@ fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked(
         (
             "liveness",
             1,
-            "INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive",
+            "INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive; the step on line 3 never took effect",
         ),
         (
             "linearizability",

@@ -102,10 +102,7 @@ fn runs_of_different_scenarios_cannot_make_up_for_each_other() {
          never took effect; liveness waived in 1 of 2 runs",
     );
     let text = report.to_string();
-    assert!(
-        text.contains("\n? line 3: “leader” matches no server"),
-        "{text}"
-    );
+    assert!(text.contains("\n? line 3: there is no leader"), "{text}");
 }
 
 #[test]

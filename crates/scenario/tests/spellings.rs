@@ -175,6 +175,10 @@ fn all_scenario_files() -> Vec<(PathBuf, String)> {
         for entry in fs::read_dir(folder).expect("the repository is readable") {
             let entry = entry.expect("the repository is readable");
             let name = entry.file_name().to_string_lossy().into_owned();
+            // That file is a template, which its tests fill in.
+            if name == "hostile.raft" {
+                continue;
+            }
             if name.starts_with('.') || GENERATED_FOLDERS.contains(&&*name) {
                 continue;
             }

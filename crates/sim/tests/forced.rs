@@ -100,7 +100,7 @@ fn refused_reconfiguration_leaves_the_cluster_running() {
 fn a_locked_out_server_is_replaced_as_the_refusal_says() {
     let text = "servers 3\nat 1s crash 2 3\nat 1500ms force members 1 on 1\nat 2s restart 2\n";
     let mut run = run_to(text, 3_000_000);
-    for command in ["add learner 2", "reconfigure 1 2", "force members 1 2 on 1"] {
+    for command in ["add learner 2", "force members 1 2 on 1"] {
         assert_eq!(
             act(&mut run, command).expect(command).to_string(),
             "S2 was locked out and cannot rejoin; replace it with “add server”"

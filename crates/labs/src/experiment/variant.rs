@@ -313,7 +313,7 @@ mod tests {
     #[test]
     fn only_a_client_without_a_limit_gets_the_highest() {
         let text = "title \"client every 1ms\"\nclient#closed loop\nclient every 1ms # outstanding 4\n\
-                    at 1s write x=1 from client 1\n  CLIENT Every 2 ms Outstanding 8\rclient every 3ms\n";
+                    at 1s abandon from client 1\n  CLIENT Every 2 ms Outstanding 8\rclient every 3ms\n";
         let baseline = ScenarioVariant::baseline(Scenario::parse(text).unwrap(), text);
         let compared = ScenarioVariant::new(text, "disk 1ms").unwrap();
 

@@ -232,8 +232,10 @@ fn spellings(text: &str, error: &ParseError, similar: Option<&str>) -> Vec<Strin
     let before = consumed(code, &line);
     if let Some(word) = line.peek_word() {
         line.skip();
-        let hyphenated = [word, line.rest()].join("-");
-        spellings.push(join(&[before, &hyphenated]));
+        if !line.is_at_end() {
+            let hyphenated = [word, line.rest()].join("-");
+            spellings.push(join(&[before, &hyphenated]));
+        }
         if let Some(similar) = similar {
             spellings.push(join(&[before, similar, line.rest()]));
         }

@@ -84,11 +84,7 @@ mod tests {
             ("at 1s rollback 2", "at", "an earlier “backup”"),
             ("at 1s replay append from 1 to 2", "at", "an earlier “tap”"),
             ("when snapshot crash all", "when", "“option snapshots 10”"),
-            (
-                "at 1s stall ALL followers 1s every 2s",
-                "ALL",
-                "without “all”",
-            ),
+            ("at 1s stall ALL followers 1s", "ALL", "without “all”"),
             (
                 "at 1s crash S2 followers",
                 "followers",

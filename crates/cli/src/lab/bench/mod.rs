@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use raftworks_fuzz::Account;
 use raftworks_labs::experiment::charts::{Chart, ChartSize};
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::variant::SweepParameter;
@@ -140,11 +141,16 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         check_complete(trials)?;
     }
 
-    let mut accounts = Vec::new();
-    for (variant, series) in benchmark.variants.iter().zip(&series) {
-        accounts.push((variant.name.clone(), account_of(series)?));
-    }
     let report = &benchmark.report(&results);
+    let mut accounts = Vec::new();
+    for (index, variant) in benchmark.variants.iter().enumerate() {
+        // A setting that measured nothing says so, and has no figure that could mislead.
+        let account = match report.failures[index] {
+            Some(_) => Account::default(),
+            None => account_of(&series[index])?,
+        };
+        accounts.push((variant.name.clone(), account));
+    }
     print_and_draw(
         &AccountedReport { report, accounts },
         |size| report.chart(size),

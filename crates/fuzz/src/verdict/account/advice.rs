@@ -3,7 +3,7 @@
 use raftworks_core::Time;
 use raftworks_scenario::{ScenarioStep, Schedule, TriggerKind};
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::{Action, Attack, FailedPrecondition, SkipReason};
+use raftworks_sim::{Action, Attack, FailedPrecondition, Selector, SkipReason};
 
 /// Explains a step whose selector matched no server, as `cause` says.
 pub(super) fn unmatched(cause: &str) -> String {
@@ -18,6 +18,8 @@ pub(super) fn skipped(action: &Action, reason: &SkipReason) -> String {
     use FailedPrecondition::{Down, IsLeader, NoBackup, NoSuchMessage, Paused};
 
     let advice = match (reason, action) {
+        // This reason has its own advice.
+        (SkipReason::NoMatch(Selector::Leader), _) => return reason.to_string(),
         (SkipReason::NoMatch(_), _) => return unmatched(&reason.to_string()),
         (SkipReason::NothingToDo, Action::Partition(..)) => {
             return "all servers are on one side, or the sides were apart already; name other \
