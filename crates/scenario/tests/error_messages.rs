@@ -94,6 +94,7 @@ fn a_misplaced_keyword_gets_its_whole_form() {
         ("after 2s crash leader", "then after 2s crash leader"),
         ("every 2s crash leader", "at 1s every 2s crash leader"),
         ("pre-vote on", "option pre-vote on"),
+        ("rule pre-vote on", "option pre-vote on"),
         ("load on", "at 1s load on"),
         ("load 5ms", "option load 5ms"),
         ("campaign off", "server 1 campaign off"),

@@ -39,8 +39,9 @@ const LINE_LEADS: [&str; 8] = [
 /// The leads after a schedule.
 const STEP_LEADS: [&str; 3] = ["", "switch", "set all -> all"];
 /// The keywords that introduce a setting in one place, each with its replacement in another.
-const INTRODUCERS: [(&str, &str); 5] = [
+const INTRODUCERS: [(&str, &str); 6] = [
     ("option", ""),
+    ("rule", ""),
     ("switch", ""),
     ("set", ""),
     ("link", "set"),

@@ -28,7 +28,9 @@ pub(super) fn account_of(series: &Series) -> Result<Account, String> {
         series.seeds.clone(),
         move |seed| account_of_run(&scenario, seed),
         |_, account: Account| {
-            total.iter_mut().for_each(|total| total.merge(&account));
+            if let Some(total) = &mut total {
+                total.merge(&account);
+            }
             if total.get_or_insert(account).has_idle_steps() {
                 ControlFlow::Continue(())
             } else {
