@@ -306,6 +306,13 @@ fn a_failure_says_if_the_load_overwrote_the_value() {
 }
 
 #[test]
+fn a_failure_names_the_selected_leader_even_if_it_is_deposed() {
+    let lines = "at 1ms campaign 2\nat 1s pause 2\nexpect never leader 2 from 2s to 3s";
+    let (text, _) = Servers::CORE.run(&format!("{SETUP}{lines}\n"));
+    assert!(text.contains("at 2.000 s: S2 is the leader"), "{text}");
+}
+
+#[test]
 fn a_list_that_reads_as_english_is_no_pass() {
     for (line, advice) in [
         (

@@ -43,7 +43,10 @@ impl LineAccount {
         let mut parts = self.account.objections(Scope::Run);
         let leaders = self.missing_leaders.iter();
         let lines = leaders.filter_map(|reason| reason.untested_line());
-        parts.extend(lines.map(|untested| format!("no working leader met line {}", untested.line)));
+        parts
+            .extend(lines.map(|untested| {
+                format!("line {} was met without a working leader", untested.line)
+            }));
         parts
     }
 

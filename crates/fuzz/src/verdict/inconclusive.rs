@@ -93,8 +93,8 @@ impl InconclusiveReason {
         };
         let [fault, deadline] = [fault, deadline].map(|time| DisplayMicros(time.0));
         let reason = format!(
-            "no leader was working between the fault at {fault} and {deadline}; expect a write \
-             that follows the fault, or set a deadline before it"
+            "no leader was working between the fault at {fault} and {deadline}; to test \
+             recovery, expect a write that follows the fault"
         );
         Some(UntestedLine { line, reason })
     }

@@ -3,7 +3,7 @@
 use raftworks_check::Violation;
 use raftworks_core::ServerId;
 use raftworks_sim::notation::NOTHING;
-use raftworks_sim::{Client, Host, ResponseBody};
+use raftworks_sim::{Client, Host, ResponseBody, Selector};
 
 use super::overwrite::overwriter;
 use crate::expectation_failure::{ActualServerState, ActualState, ConfigurationStatus};
@@ -28,6 +28,12 @@ fn relevant_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> A
     };
 
     match condition {
+        // A deposed leader may not know of its successor yet.
+        Condition::Leader(selector) if *selector != Selector::All => {
+            let leads = |id: &ServerId| world.host(*id).is_some_and(Host::is_leader);
+            let selected = world.resolve(selector).into_iter().find(leads);
+            ActualState::Leader(selected.or(world.leader()))
+        }
         Condition::Leader(_) => ActualState::Leader(world.leader()),
         Condition::Committed { .. } => {
             per_server(&|host| ActualServerState::Committed(host.node().commit_index()))
