@@ -130,12 +130,16 @@ fn warnings_about(text: &str, scenario: &Scenario) -> Vec<EditorWarning> {
     all
 }
 
-/// Returns the column of the first token of `line` that is `word`, or else 1.
+/// Returns the column of the first token of `line` that is `word` or has it as its key, or else 1.
 fn column_of(word: &str, line: &str) -> u32 {
     let mut previous = ' ';
     for ((offset, letter), column) in line.char_indices().zip(1..) {
         let rest = &line[offset..];
-        if previous.is_whitespace() && rest[..token_len(rest)].eq_ignore_ascii_case(word) {
+        let key = rest[..token_len(rest)]
+            .split('=')
+            .next()
+            .unwrap_or_default();
+        if previous.is_whitespace() && key.eq_ignore_ascii_case(word) {
             return column;
         }
         previous = letter;

@@ -92,10 +92,14 @@ mod tests {
             ),
             (
                 "expect never term>=2 from 0s to 1s",
-                "term>",
+                "term>=2",
                 "write “term 2”",
             ),
-            ("client\nat 1s write x=7\nexpect x=7 by 2s", "x", "“probe”"),
+            (
+                "client\nat 1s write x=7\nexpect x=7 by 2s",
+                "x=7",
+                "“probe”",
+            ),
         ] {
             assert_eq!(marks(text), [mark], "{text}");
             let status = labels::status(&editor(text));
