@@ -78,6 +78,8 @@ const MAX_CLIENTS: usize = 32;
 const MAX_ERRORS: usize = 100;
 
 type Parsed<T> = Result<T, ParseError>;
+/// Improves the error of a refused line, given its text.
+type Explain = fn(ParseError, &str, &LinesAbove<'_>) -> ParseError;
 
 impl Scenario {
     /// Parses a scenario.
@@ -86,7 +88,11 @@ impl Scenario {
     ///
     /// Returns the first error found. Use [`Scenario::check`] to get all of them.
     pub fn parse(text: &str) -> Parsed<Scenario> {
-        let (scenario, errors) = parse(text, 1);
+        // Only the playground's editor needs the corrections, and it loads them on first use.
+        #[cfg(target_arch = "wasm32")]
+        let explain: Explain = |error, _, _| error;
+
+        let (scenario, errors) = parse(text, 1, explain);
         match errors.into_iter().next() {
             Some(error) => Err(error),
             None => Ok(scenario),
@@ -96,7 +102,7 @@ impl Scenario {
     /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
     /// line. The result is empty if the scenario is valid.
     pub fn check(text: &str) -> Vec<ParseError> {
-        parse(text, MAX_ERRORS).1
+        parse(text, MAX_ERRORS, explain).1
     }
 
     /// Like [`parse_action`], but `s3` is a name if this scenario defines it.
@@ -153,18 +159,23 @@ impl Scenario {
 }
 
 /// Parses as much of `text` as possible, stopping after `max_errors` errors.
-fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
-    let (scenario, errors) = parse_with_names(text, &[], max_errors);
+fn parse(text: &str, max_errors: usize, explain: Explain) -> (Scenario, Vec<ParseError>) {
+    let (scenario, errors) = parse_with_names(text, &[], max_errors, explain);
 
     // A name such as `s3` can be used before it is defined, so it takes a second pass.
     let names = scenario.server_like_names();
     if names.is_empty() {
         return (scenario, errors);
     }
-    parse_with_names(text, &names, max_errors)
+    parse_with_names(text, &names, max_errors, explain)
 }
 
-fn parse_with_names(text: &str, names: &[&str], max_errors: usize) -> (Scenario, Vec<ParseError>) {
+fn parse_with_names(
+    text: &str,
+    names: &[&str],
+    max_errors: usize,
+    explain: Explain,
+) -> (Scenario, Vec<ParseError>) {
     let mut scenario = Scenario::default();
     if let Err(error) = check_size(text) {
         return (scenario, vec![error]);
