@@ -371,12 +371,11 @@ fn table(first_heading: &'static str, rows: Vec<Vec<String>>) -> Table {
 }
 
 fn row(point: &SweepPoint, throughput: f64) -> Vec<String> {
-    let mut row = vec![point.label.clone(), number(throughput)];
-    for latency_ms in [point.value, point.p99.unwrap_or(f64::NAN)] {
-        row.push(match point.flag {
-            Some(flag) => flag.label().to_owned(),
-            None => number(latency_ms),
-        });
-    }
-    row
+    // A phone has room for the flag in only one column.
+    let (median, p99_ms) = match point.flag {
+        Some(flag) => (flag.label().to_owned(), None),
+        None => (number(point.value), point.p99),
+    };
+    let p99 = number(p99_ms.unwrap_or(f64::NAN));
+    vec![point.label.clone(), number(throughput), median, p99]
 }

@@ -273,7 +273,7 @@ fn low_latency_does_not_hide_shed_requests() {
     assert_eq!(answer.headline, "Of 200 requests/s, only 50 complete.");
     assert_eq!(
         answer.tables[0].rows[4],
-        ["200", "50", "saturated", "saturated"]
+        ["200", "50", "saturated", "–"]
     );
 }
 
