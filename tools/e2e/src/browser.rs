@@ -127,7 +127,11 @@ impl<'a> Browser<'a> {
         self.session
             .call(|client| client.switch_to_window(second.handle))?;
 
-        let outcome = self.navigate(url).and_then(|()| steps());
+        // The screenshot of a failure shows only the first tab.
+        let outcome = self.navigate(url).and_then(|()| steps()).map_err(|error| {
+            let page = self.run("return `${innerWidth}x${innerHeight} ${document.body.innerText}`");
+            error.context(format!("in a second tab with {}", page.unwrap_or_default()))
+        });
         self.session.call(Client::close_window)?;
         self.session.call(|client| client.switch_to_window(first))?;
         outcome
