@@ -286,7 +286,7 @@ fn assert_flagged(query: &str, [label, column, symbol]: [&str; 3], flagged: &[bo
     assert_eq!(csv.column(column), ones, "{query}");
     for (index, &is_flagged) in flagged.iter().enumerate() {
         let row = &answer.tables[0].rows[index];
-        assert_eq!(row[2..] == [label; 2], is_flagged, "{row:?}");
+        assert_eq!(row[2..] == [label, "–"], is_flagged, "{row:?}");
         assert_eq!(csv.column("p50 (ms)")[index].is_nan(), is_flagged);
         for heading in ["p99 (ms)", "p50 CI low (ms)", "p50 CI high (ms)"] {
             assert!(!is_flagged || csv.column(heading)[index].is_nan());

@@ -271,10 +271,7 @@ fn low_latency_does_not_hide_shed_requests() {
     let question = form().question("").unwrap();
     let answer = question.answer(&vec![completing(50); question.series().len()]);
     assert_eq!(answer.headline, "Of 200 requests/s, only 50 complete.");
-    assert_eq!(
-        answer.tables[0].rows[4],
-        ["200", "50", "saturated", "–"]
-    );
+    assert_eq!(answer.tables[0].rows[4], ["200", "50", "saturated", "–"]);
 }
 
 #[test]
