@@ -100,7 +100,8 @@ fn a_run_that_ends_too_early_is_inconclusive() {
 
     let text = exits_with(1, &with_python("fuzz short.raft --seeds 0..2"));
     assert!(
-        text.ends_with("INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive\n"),
+        text.ends_with(
+"INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive; the step on line 3 never took effect\n"),
         "{text}"
     );
 }
