@@ -46,7 +46,7 @@ mod slow {
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn latency_includes_an_early_outage() {
-        let scenario = "servers 3; until 110s; client every 1ms outstanding 1000; \
+        let scenario = "servers 3; until 110s; latency 50us; disk 50us; client pause 400us; \
                         at 5s crash all; at 15s restart all";
         let result = &results("bench --metric latency --seeds 0..1", scenario)[0];
         assert!(result["samples"].as_u64() > Some(100_000), "{result}");
