@@ -1,4 +1,4 @@
-//! Tests that `run` judges the player's attempt at a challenge, and not the author's solution.
+//! Tests that `run` checks the player's attempt at a challenge, and not the author's solution.
 
 use std::sync::Arc;
 

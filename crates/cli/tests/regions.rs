@@ -67,7 +67,7 @@ fn a_client_is_as_far_from_an_added_leader_as_its_server() {
 
 #[test]
 fn replacing_a_server_does_not_bring_the_regions_together() {
-    // S4 stands beside S1, so the two commit alone. The client is 40 ms from both.
+    // S4 is next to S1, so the two commit alone. The client is 40 ms from both.
     let regions = "link 1 <-> 2 distance 30ms; link 1 2 <-> 3 distance 40ms";
     for (steps, expected_ms) in [
         ("", 144),

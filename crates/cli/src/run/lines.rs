@@ -1,4 +1,4 @@
-//! What a run has shown about each line of its scenario, beyond whether the expectations hold.
+//! The evidence of a run on each line of its scenario, beyond whether the expectations hold.
 
 use raftworks_fuzz::{Account, AccountMonitor, InconclusiveReason, Scope, UntestedLine};
 use raftworks_scenario::{ExpectationResult, ScenarioWorld, TimeConstraint};

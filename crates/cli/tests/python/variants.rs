@@ -6,8 +6,8 @@ use crate::common::{file, raftworks, temp_path};
 /// Commits with half of the servers, a conflicting suffix, snapshots and restarts.
 const FAULTS: &str = "servers 4\nuntil 2500ms\noption snapshots 4\n\
     client pause 40ms timeout 100ms keys 1 reads 30%\nat 10ms timeout 1\n\
-    at 400ms partition 1 2 | 3 4\nat 410ms write x=1 to 1\nat 500ms heal\nat 500ms isolate 1\n\
-    at 1100ms heal\nat 1400ms crash all\nat 1450ms restart all\nexpect x=1 on all by 2500ms";
+    at 400ms partition 1 2 | 3 4\nat 410ms write probe=1 to 1\nat 500ms heal\nat 500ms isolate 1\n\
+    at 1100ms heal\nat 1400ms crash all\nat 1450ms restart all\nexpect probe=1 on all by 2500ms";
 
 /// A sole voter crashes between the syncs of its first start, and of a later one.
 const SOLE_VOTER: &str = "servers 1\ndisk 10ms\nuntil 2s\nat 15ms crash 1\nat 100ms restart 1\n\
@@ -31,8 +31,8 @@ const CRASH_AT_NO_OP: &str = "servers 1\ndisk 10ms\nuntil 1s\nat 0s write x=1\na
 
 /// Overlapping reads, and one on a follower. Server 2 is the first to confirm each of them.
 const READS: &str = "servers 5\nuntil 1s\nlink 1 <-> 2 latency 5ms\nat 110ms timeout 1\n\
-    client every 5ms..30ms start 200ms reads 80%\nat 300ms write y=1\nat 600ms read y to 3\n\
-    expect response y=1 by 1s";
+    client every 5ms..30ms start 200ms reads 80%\nat 300ms write y=one\nat 600ms read y to 3\n\
+    expect response y=one by 1s";
 
 /// Only a learner can confirm a read.
 const ONLY_LEARNER: &str = "servers 4\nmembers 1 2 3 learners 4\nuntil 300ms\nat 10ms timeout 1\n\
