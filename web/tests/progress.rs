@@ -166,7 +166,7 @@ async fn no_link_to_a_chapter_moves_the_place() {
     page.reload().await;
     read_on(&page, 2).await;
 
-    // The lookup goes on into the next chapter.
+    // The lookup continues into the next chapter.
     next_to_end(&page).await;
     page.click_on(NEXT).await;
     next_until(&page, || step(&page) == 3).await;

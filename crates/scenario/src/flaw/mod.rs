@@ -25,7 +25,7 @@ pub struct Flaw {
     pub is_expectation: bool,
     /// The word to point at.
     pub word: String,
-    /// What is wrong, and what to write instead.
+    /// The problem, and the text to write instead.
     pub reason: String,
 }
 

@@ -67,11 +67,11 @@ enum Need {
 pub struct UntestedLine {
     /// The line in the scenario's text.
     pub line: u32,
-    /// What is wrong, and what to write instead.
+    /// The problem, and the text to write instead.
     pub reason: String,
 }
 
-/// The kind of test that an account is judged for.
+/// The kind of test that an account belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scope {
     /// A single run, whose seed may not suit each fault.

@@ -56,7 +56,7 @@ struct Arrow<'a> {
 /// The fate of a message, which the end of its arrow shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum End {
-    /// It has arrived, or is on its way.
+    /// It has arrived, or is in flight.
     Normal,
     /// The network has lost it, or its receiver was down.
     Lost,
