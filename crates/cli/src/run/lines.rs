@@ -41,12 +41,11 @@ impl LineAccount {
     /// Returns the reasons why the run cannot pass, as parts of its last line.
     pub(crate) fn objections(&self) -> Vec<String> {
         let mut parts = self.account.objections(Scope::Run);
-        let leaders = self.missing_leaders.iter();
-        let lines = leaders.filter_map(|reason| reason.untested_line());
-        parts
-            .extend(lines.map(|untested| {
-                format!("line {} was met without a working leader", untested.line)
-            }));
+        for reason in &self.missing_leaders {
+            if let Some(UntestedLine { line, .. }) = reason.untested_line() {
+                parts.push(format!("line {line} was met without a working leader"));
+            }
+        }
         parts
     }
 

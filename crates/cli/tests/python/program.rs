@@ -99,11 +99,9 @@ fn a_run_that_ends_too_early_is_inconclusive() {
     assert_eq!(python_json(1, "run short.raft")["verdict"], "inconclusive");
 
     let text = exits_with(1, &with_python("fuzz short.raft --seeds 0..2"));
-    assert!(
-        text.ends_with(
-"INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive; the step on line 3 never took effect\n"),
-        "{text}"
-    );
+    let last_line = "INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive; the step on line 3 never \
+                     took effect\n";
+    assert!(text.ends_with(last_line), "{text}");
 }
 
 #[test]

@@ -53,25 +53,25 @@ pub(crate) struct EntryPoint {
 pub(crate) const ENTRY_POINTS: [EntryPoint; 4] = [
     EntryPoint {
         name: "first screen",
-        limit: 683_000,
+        limit: 682_000,
         files: &[&PAGE],
         split_point: None,
     },
     EntryPoint {
         name: "embed",
-        limit: 691_000,
+        limit: 690_000,
         files: &[&EMBED],
         split_point: None,
     },
     EntryPoint {
         name: "challenge",
-        limit: 683_000,
+        limit: 682_000,
         files: &[&["challenge/split-vote/index.html"], &PAGE],
         split_point: None,
     },
     EntryPoint {
         name: "Explore",
-        limit: 834_000,
+        limit: 833_000,
         files: &[&PAGE],
         split_point: Some("panels"),
     },
