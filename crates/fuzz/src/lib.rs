@@ -17,5 +17,5 @@ mod verdict;
 pub use swarm::SwarmProfile;
 pub use verdict::{
     Account, AccountMonitor, InconclusiveReason, Scope, UntestedLine, Verdict, VerdictCounts,
-    is_waived, must_check_recovery,
+    is_waived, is_waiver, must_check_recovery,
 };

@@ -17,7 +17,8 @@ fn a_slow_election_is_neither_a_waiver_nor_a_recovery() {
     let text = exits_with(1, &with_python("run a.raft"));
     assert_contains(&text, &["INCONCLUSIVE: the cluster did not recover"]);
     assert_contains(&text, &["? Liveness: servers 2 3 are healthy"]);
-    assert!(!text.contains("liveness waived"), "{text}");
+    assert_contains(&text, &["Undecided:", "at least 1.1 times the shortest"]);
+    assert!(!text.to_lowercase().contains("waived"), "{text}");
 
     let json: Value = serde_json::from_slice(&with_python("run a.raft --json").stdout).unwrap();
     assert_eq!(json["recovery"]["waived"], false);

@@ -11,7 +11,7 @@ use raftworks_scenario::{ExpectationFailure, ExpectationResult};
 pub use self::account::{Account, AccountMonitor, Scope, UntestedLine};
 pub use self::inconclusive::InconclusiveReason;
 pub(crate) use self::inconclusive::has_recovery_phase;
-pub use self::waiver::{is_waived, must_check_recovery};
+pub use self::waiver::{is_waived, is_waiver, must_check_recovery};
 
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,8 +8,12 @@ use crate::target::ShrinkTarget;
 
 /// Returns whether a run may pass although its liveness check required nothing.
 pub fn is_waived(liveness: &LivenessVerdict) -> bool {
-    // A slow election makes the run inconclusive instead.
-    !liveness.guaranteed && liveness.excuse != Some(Excuse::SlowElection)
+    !liveness.guaranteed && liveness.excuse.is_none_or(is_waiver)
+}
+
+/// Returns whether `excuse` lets a run pass. A slow election makes it inconclusive instead.
+pub fn is_waiver(excuse: Excuse) -> bool {
+    excuse != Excuse::SlowElection
 }
 
 /// Returns whether recovery is the purpose of a search, so that some run must check it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
-use raftworks_check::liveness;
+use raftworks_check::liveness::{self, Excuse};
 use raftworks_check::{PROPERTIES, Property, Requirement};
 use raftworks_fuzz::external::FailureKind;
 use raftworks_sim::external::MembershipModel;
@@ -270,6 +270,9 @@ impl Report {
 
         let lacks_votes = self.evaluations(Property::OneVotePerTerm) == 0;
         match check {
+            Check::Liveness if self.excused.contains_key(&Excuse::SlowElection) => {
+                Unchecked::RecoveryUndecided
+            }
             Check::Liveness if !self.excused.is_empty() => Unchecked::RecoveryWaived,
             Check::Safety(
                 Property::OneVotePerTerm

@@ -351,11 +351,6 @@ impl Report {
         let harm = kind.filter(|kind| kind.is_harm());
         let seeks_harm = self.on_broken_rule == OnBrokenRule::SeekHarm;
 
-        // A slow election makes the run inconclusive instead.
-        let is_excused = result
-            .excuse
-            .is_some_and(|excuse| excuse != Excuse::SlowElection);
-
         let is_harmless = seeks_harm && kind.is_some_and(FailureKind::is_broken_rule);
         let failure = result.failure.as_ref().map(|failure| FailingRuns {
             harmless: is_harmless,
@@ -369,7 +364,7 @@ impl Report {
 
         Tally {
             caveats,
-            excused: u64::from(is_excused),
+            excused: u64::from(result.excuse.is_some_and(raftworks_fuzz::is_waiver)),
             set_aside: u64::from(result.ended_at_known_failure),
             harmless: u64::from(is_harmless),
             harm: harm.iter().map(|kind| kind.name().to_owned()).collect(),

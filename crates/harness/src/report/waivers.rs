@@ -3,7 +3,7 @@
 use std::fmt::{self, Formatter};
 
 use raftworks_check::liveness::{self, Excuse};
-use raftworks_fuzz::must_check_recovery;
+use raftworks_fuzz::{is_waiver, must_check_recovery};
 
 use super::Report;
 use crate::SeedResult;
@@ -12,17 +12,30 @@ use crate::tally::counted;
 
 impl Report {
     /// Lists the failures that the user has excluded, and the checks that some runs did not have to
-    /// pass.
+    /// pass or could not decide.
     pub(super) fn write_waivers(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let waivers = self.waivers();
-        if !waivers.is_empty() {
-            writeln!(f, "Waived:")?;
-        }
-        for (subject, reason) in waivers {
-            write_wrapped(f, "  ", &subject)?;
-            write_wrapped(f, "    ", reason)?;
+        let undecided = self.excused_recoveries(false).collect();
+        for (heading, items) in [("Waived:", self.waivers()), ("Undecided:", undecided)] {
+            if !items.is_empty() {
+                writeln!(f, "{heading}")?;
+            }
+            for (subject, reason) in items {
+                write_wrapped(f, "  ", &subject)?;
+                write_wrapped(f, "    ", reason)?;
+            }
         }
         Ok(())
+    }
+
+    /// Returns the runs that did not have to recover, with the reasons that do or do not waive it.
+    fn excused_recoveries(&self, is_waived: bool) -> impl Iterator<Item = (String, &'static str)> {
+        let runs = counted(self.seeds(), "run");
+        self.excused
+            .iter()
+            .filter(move |&(&excuse, _)| is_waiver(excuse) == is_waived)
+            .map(move |(&excuse, count)| {
+                (format!("Recovery in {count} of {runs}"), explain(excuse))
+            })
     }
 
     /// Returns the subject of each waiver, and the reason for it.
@@ -37,11 +50,9 @@ impl Report {
             waivers.push((format!("\"{pattern}\""), reason));
         }
 
-        let runs = counted(self.seeds(), "run");
-        for (&excuse, count) in &self.excused {
-            waivers.push((format!("Recovery in {count} of {runs}"), explain(excuse)));
-        }
+        waivers.extend(self.excused_recoveries(true));
         if self.runs_with_data_loss > 0 {
+            let runs = counted(self.seeds(), "run");
             let count = self.runs_with_data_loss;
             let reason = "The scenario wiped or rolled back a disk. Even a correct Raft can then \
                           lose an acknowledged command. Remove that step to check for such a loss.";

@@ -17,6 +17,8 @@ pub enum Unchecked {
     Misled,
     /// No run had to recover.
     RecoveryWaived,
+    /// No run was seen to recover, and split votes may explain it.
+    RecoveryUndecided,
     /// No message was described as a granted vote.
     NoVote,
     /// No status had a vote.
@@ -68,6 +70,7 @@ impl fmt::Display for Unchecked {
                 "After a broken rule, the simulator could not follow what the servers applied."
             }
             Unchecked::RecoveryWaived => "Recovery was waived, for the reasons below.",
+            Unchecked::RecoveryUndecided => "Recovery is undecided, for the reasons below.",
             Unchecked::NoVote => "No granted vote was seen.",
             Unchecked::NoSavedVote => "No vote was seen to be saved.",
             Unchecked::NoMatchIndex => "No reply was seen to acknowledge an entry.",
