@@ -134,13 +134,12 @@ fn warnings_about(text: &str, scenario: &Scenario) -> Vec<EditorWarning> {
 fn column_of(word: &str, line: &str) -> u32 {
     let mut previous = ' ';
     for ((offset, letter), column) in line.char_indices().zip(1..) {
-        let rest = &line[offset..];
-        let key = rest[..token_len(rest)]
-            .split('=')
-            .next()
-            .unwrap_or_default();
-        if previous.is_whitespace() && key.eq_ignore_ascii_case(word) {
-            return column;
+        if previous.is_whitespace() {
+            let rest = &line[offset..];
+            let key = rest[..token_len(rest)].split('=').next();
+            if key.is_some_and(|key| key.eq_ignore_ascii_case(word)) {
+                return column;
+            }
         }
         previous = letter;
     }
