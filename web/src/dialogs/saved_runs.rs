@@ -1,5 +1,7 @@
 //! The dialog with all saved runs, to open, rename or delete them.
 
+use std::rc::Rc;
+
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
 use raftworks_view::t;
@@ -9,13 +11,12 @@ use yew::prelude::*;
 use super::save_run_file;
 use crate::components::{UiContext, text_button};
 use crate::panels::file_of_alert;
-use crate::panels::saved_runs::{details, title, use_listed_runs};
+use crate::panels::saved_runs::{ListedRuns, details, title, use_listed_runs};
 use crate::platform;
 use crate::player::{Header, MAX_MEGABYTES, MAX_NAME_CHARS, Player};
 
-/// Number of rows that one task renders. The others follow in later tasks, so that a long list opens
-/// as quickly as a short one.
-const ROWS_PER_TASK: usize = 50;
+/// Number of rows that one frame adds, so that a long list opens as quickly as a short one.
+const ROWS_PER_FRAME: usize = 25;
 
 /// The runs that wait for room, and then the saved ones.
 #[component]
@@ -23,22 +24,15 @@ pub(super) fn SavedRuns(ui: &UiContext) -> Html {
     let player = &ui.player;
     use_effect_with(player.clone(), Player::keep_runs_in_browser);
     let listed = use_listed_runs(player);
-    let shown_count = use_growing_count(listed.runs.len());
 
     let run = ui.run.clone();
     let open = use_callback(player.clone(), move |key, player| {
         run.emit(UiCommand::Ui(UiChange::CloseDialog));
         player.open_saved_run(key);
     });
-    let rows = listed.rows(shown_count).into_iter().map(|(run, details)| {
-        let details = t!("runs-size", details, size = kilobytes(run.bytes()));
-        let is_open = Some(run.key) == listed.open_key;
-        html! {
-            <Row key={run.key} player={player.clone()} run={run.clone()} {details} {is_open} open={open.clone()} />
-        }
-    });
 
     let used = kilobytes(listed.runs.iter().map(|run| run.bytes()).sum());
+    let minute = platform::date_ms() / 60_000;
     let unsaved = player.unsaved_runs();
     html! {
         <div class="run-list">
@@ -50,22 +44,55 @@ pub(super) fn SavedRuns(ui: &UiContext) -> Html {
                 }
             </p>
             <ul>{ for unsaved.iter().rev().map(|alert| unsaved_row(player, &alert.run.header)) }</ul>
-            <ul>{ for rows }</ul>
+            <ul><Rows player={player.clone()} {listed} start=0 {minute} {open} /></ul>
         </div>
     }
 }
 
-/// Returns a number of rows that grows after each render, until it reaches `total`.
-#[hook]
-fn use_growing_count(total: usize) -> usize {
-    let count = use_state(|| ROWS_PER_TASK);
-    let set_count = count.setter();
-    use_effect_with((*count, *count < total), move |&(count, has_more)| {
-        let grow = move || set_count.set(count + ROWS_PER_TASK);
-        let timer = has_more.then(|| platform::Timeout::new(0, grow));
-        move || drop(timer)
+#[derive(Properties, PartialEq)]
+struct RowsProps {
+    player: Player,
+    listed: Rc<ListedRuns>,
+    /// The index of the first run.
+    start: usize,
+    /// The minute in which the list was rendered, so that the ages advance.
+    minute: u64,
+    open: Callback<u64>,
+}
+
+/// Some rows, followed in the next frame by the rest. Adding those renders no earlier row again.
+#[component]
+fn Rows(props: &RowsProps) -> Html {
+    let RowsProps {
+        player,
+        listed,
+        open,
+        ..
+    } = props;
+    let end = props.start + ROWS_PER_FRAME;
+    let is_painted = use_state(|| false);
+    let set_painted = is_painted.setter();
+    use_effect_with((), move |()| {
+        let frame = platform::FrameScheduler::new(move |_| set_painted.set(true));
+        frame.request();
+        move || drop(frame)
     });
-    *count
+
+    let rows = listed.rows(props.start..end).map(|(run, details)| {
+        let details = t!("runs-size", details, size = kilobytes(run.bytes()));
+        let is_open = Some(run.key) == listed.open_key;
+        html! {
+            <Row key={run.key} player={player.clone()} run={run.clone()} {details} {is_open} open={open.clone()} />
+        }
+    });
+    html! {
+        <>
+            <>{ for rows }</>
+            if *is_painted && end < listed.runs.len() {
+                <Rows player={player.clone()} listed={listed.clone()} start={end} minute={props.minute} open={open.clone()} />
+            }
+        </>
+    }
 }
 
 fn unsaved_row(player: &Player, run: &Header) -> Html {
@@ -74,7 +101,7 @@ fn unsaved_row(player: &Player, run: &Header) -> Html {
         <li key={run.key} data-part="unsaved-run">
             <p class="run-name">
                 <b>{ title(run) }</b>
-                <small><strong>{ t!("runs-waiting") }</strong>{ " · " }{ details(run) }</small>
+                <small><strong>{ t!("runs-waiting") }</strong>{ " · " }{ details(run, platform::date_ms()) }</small>
             </p>
             { text_button("plain", "save-run", t!("runs-save-file"), save) }
         </li>

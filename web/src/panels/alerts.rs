@@ -54,7 +54,7 @@ pub(crate) fn file_of_alert(
 fn run_notice(ui: &UiContext, alert: &Alert, save_file: &Callback<SavedRun>) -> Html {
     let player = &ui.player;
     let header = &alert.run.header;
-    let run = match details(header) {
+    let run = match details(header, crate::platform::date_ms()) {
         Some(details) => t!("runs-named", title = title(header), details),
         None => title(header).to_owned(),
     };

@@ -1,10 +1,11 @@
 //! The latest saved runs in the title's menu, and the offer to continue the last one.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::header::title_or_default;
-use raftworks_view::app::saved_runs;
+use raftworks_view::app::saved_runs::{self, Age};
 use raftworks_view::app::state::{Dialog, UiChange};
 use raftworks_view::t;
 use yew::prelude::*;
@@ -31,26 +32,28 @@ pub(crate) struct ListedRuns {
 }
 
 impl ListedRuns {
-    /// Returns the first `count` runs with their details, which differ among the runs of one name.
-    pub(crate) fn rows(&self, count: usize) -> Vec<(&Header, String)> {
-        let mut numbered: Vec<(&Header, String, usize)> = Vec::new();
-        for run in self.runs.iter().take(count) {
-            let details = details(run).unwrap_or_default();
-            let mut above = numbered.iter();
-            let twin =
-                above.rfind(|(other, text, _)| *text == details && title(other) == title(run));
-            let number = twin.map_or(1, |(.., number)| number + 1);
-            numbered.push((run, details, number));
-        }
-
-        let rows = numbered
-            .into_iter()
-            .map(|(run, details, number)| match number {
-                1 => (run, details),
-                _ => (run, t!("runs-twin", details, number)),
-            });
-        rows.collect()
+    /// Returns the runs in `range` with their details, which differ among the runs of one name.
+    pub(crate) fn rows(&self, range: Range<usize>) -> impl Iterator<Item = (&Header, String)> {
+        let now_ms = platform::date_ms();
+        let runs = self.runs.iter().enumerate();
+        runs.take(range.end)
+            .skip(range.start)
+            .map(move |(index, run)| {
+                let details = details(run, now_ms).unwrap_or_default();
+                let above = self.runs[..index].iter();
+                match above.filter(|other| is_twin(run, other, now_ms)).count() {
+                    0 => (&**run, details),
+                    twins => (&**run, t!("runs-twin", details, number = twins + 1)),
+                }
+            })
     }
+}
+
+/// Returns whether two runs have the same name and details.
+fn is_twin(a: &Header, b: &Header, now_ms: u64) -> bool {
+    (age(a, now_ms), a.winning_moves) == (age(b, now_ms), b.winning_moves)
+        && a.summary == b.summary
+        && title(a) == title(b)
 }
 
 /// Returns the saved runs, and renders the component again as they change or age.
@@ -83,10 +86,9 @@ pub(crate) fn SavedRunList(ui: &UiContext) -> Html {
         return html! { <div hidden=true /> };
     }
 
-    let rows = listed.rows(MENU_RUNS);
-    let rows = rows
-        .iter()
-        .map(|(run, details)| row(&ui.player, run, details, Some(run.key) == listed.open_key));
+    let rows = listed
+        .rows(0..MENU_RUNS)
+        .map(|(run, details)| row(&ui.player, run, &details, Some(run.key) == listed.open_key));
     let show_all = on_choice(show_all_runs(ui));
     let items = html! {
         <>
@@ -174,7 +176,10 @@ pub(crate) fn title(run: &Header) -> &str {
 }
 
 /// Returns the run's age and its summary, if its header has them.
-pub(crate) fn details(run: &Header) -> Option<String> {
-    let age_ms = platform::date_ms().saturating_sub(run.changed_ms);
-    (run.changed_ms > 0).then(|| saved_runs::details(age_ms, run.winning_moves, &run.summary))
+pub(crate) fn details(run: &Header, now_ms: u64) -> Option<String> {
+    age(run, now_ms).map(|age| saved_runs::details(age, run.winning_moves, &run.summary))
+}
+
+fn age(run: &Header, now_ms: u64) -> Option<Age> {
+    (run.changed_ms > 0).then(|| Age::new(now_ms.saturating_sub(run.changed_ms)))
 }

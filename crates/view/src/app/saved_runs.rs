@@ -18,6 +18,40 @@ const FIRST_FAULTS: usize = 2;
 /// Maximum length of a step or a caption in a summary.
 const MAX_QUOTED_CHARS: usize = 48;
 
+/// The time since a run was changed, as exactly as a list gives it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Age {
+    /// Less than a minute.
+    JustNow,
+    /// Whole minutes, less than an hour.
+    Minutes(u64),
+    /// Whole hours, less than a day.
+    Hours(u64),
+    /// Whole days.
+    Days(u64),
+}
+
+impl Age {
+    /// Rounds `age_ms` down to its largest unit.
+    pub fn new(age_ms: u64) -> Age {
+        match age_ms {
+            ..MINUTE_MS => Age::JustNow,
+            MINUTE_MS..HOUR_MS => Age::Minutes(age_ms / MINUTE_MS),
+            HOUR_MS..DAY_MS => Age::Hours(age_ms / HOUR_MS),
+            DAY_MS.. => Age::Days(age_ms / DAY_MS),
+        }
+    }
+
+    fn label(self) -> String {
+        match self {
+            Age::JustNow => t!("runs-just-now").to_owned(),
+            Age::Minutes(count) => t!("runs-minutes-ago", count),
+            Age::Hours(count) => t!("runs-hours-ago", count),
+            Age::Days(count) => t!("runs-days-ago", count),
+        }
+    }
+}
+
 /// Returns the words that tell a run from others of its name: the user's first faults and last
 /// command, or else the scenario's first faults, and then the first caption.
 pub fn summary(document: &RunDocument, scenario: &Scenario) -> String {
@@ -43,8 +77,8 @@ pub fn summary(document: &RunDocument, scenario: &Scenario) -> String {
 }
 
 /// Returns how long ago a run was changed, whether it has solved a challenge, and its summary.
-pub fn details(age_ms: u64, winning_moves: Option<u32>, summary: &str) -> String {
-    let mut parts = vec![age(age_ms)];
+pub fn details(age: Age, winning_moves: Option<u32>, summary: &str) -> String {
+    let mut parts = vec![age.label()];
     if let Some(count) = winning_moves {
         parts.push(t!("runs-solved", count));
     }
@@ -124,15 +158,6 @@ fn is_fault(action: &Action) -> bool {
     !action.is_request() && *action != Action::TakeOver
 }
 
-fn age(age_ms: u64) -> String {
-    match age_ms {
-        ..MINUTE_MS => t!("runs-just-now").to_owned(),
-        MINUTE_MS..HOUR_MS => t!("runs-minutes-ago", count = age_ms / MINUTE_MS),
-        HOUR_MS..DAY_MS => t!("runs-hours-ago", count = age_ms / HOUR_MS),
-        DAY_MS.. => t!("runs-days-ago", count = age_ms / DAY_MS),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -146,8 +171,11 @@ mod tests {
             (DAY_MS - 1, "23 hours ago"),
             (40 * DAY_MS, "40 days ago"),
         ] {
-            assert_eq!(details(age_ms, None, "").replace('\u{a0}', " "), text);
+            assert_eq!(
+                details(Age::new(age_ms), None, "").replace('\u{a0}', " "),
+                text
+            );
         }
-        assert_eq!(details(0, None, "Heal"), "just now · Heal");
+        assert_eq!(details(Age::JustNow, None, "Heal"), "just now · Heal");
     }
 }
