@@ -381,7 +381,7 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
 ];
 
 /// The parts of the picture that `show` and `hide` name.
-pub(super) const DETAILS: [(&str, Details); 8] = [
+pub(super) const DETAILS: [(&str, Details); 9] = [
     ("values", Details::VALUES),
     ("logs", Details::LOGS),
     ("indexes", Details::INDEXES),
@@ -390,6 +390,7 @@ pub(super) const DETAILS: [(&str, Details); 8] = [
     ("roles", Details::ROLES),
     ("heartbeats", Details::HEARTBEATS),
     ("network", Details::NETWORK),
+    ("quorum", Details::QUORUM),
 ];
 
 /// The moves that a challenge can permit.

@@ -22,12 +22,14 @@ bitflags! {
         const HEARTBEATS = 1 << 6;
         /// The links, the messages and the clients.
         const NETWORK = 1 << 7;
+        /// The number of voters and the size of a quorum.
+        const QUORUM = 1 << 8;
     }
 }
 
 impl Default for Details {
-    /// Returns everything except the values.
+    /// Returns everything except the values and the quorum.
     fn default() -> Details {
-        Details::all() - Details::VALUES
+        Details::all() - Details::VALUES - Details::QUORUM
     }
 }

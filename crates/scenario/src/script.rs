@@ -246,7 +246,7 @@ impl Script {
         self.caption.as_ref()
     }
 
-    /// Returns the pending invitation if it is due next and can be performed.
+    /// Returns the pending invitation if it is due next, and can be performed or is refused.
     pub(crate) fn invitation(&self, world: &World) -> Option<Invitation> {
         let action = self.scheduler.invited()?;
         if self.next_time(world) != self.next_step_time(world) {
@@ -257,13 +257,19 @@ impl Script {
             return None;
         }
 
-        let servers = eligible_targets(world, action);
-        let is_possible = match action.target() {
-            Some(_) => !servers.is_empty(),
-            None => world.has_effect(action),
-        };
-        if !is_possible {
-            return None;
+        let mut servers = eligible_targets(world, action);
+        if servers.is_empty() {
+            // To see a server refuse is as much a lesson as to see it comply.
+            match world.skip_reason(action) {
+                None if action.target().is_none() => {}
+                Some(reason) if reason.is_refusal() => {
+                    servers = action
+                        .target()
+                        .map_or_default(|target| world.resolve(&target));
+                    servers.truncate(1);
+                }
+                _ => return None,
+            }
         }
 
         Some(Invitation {

@@ -1,4 +1,4 @@
-//! Finds the next moment at which a run visibly changes, for "Run to next change", and the last
+//! Finds the moments at which a run visibly changes: the next one, the previous one, and the last
 //! one that follows from an action.
 
 use raftworks_core::{Index, Position, Role, Time};
@@ -8,11 +8,16 @@ use crate::{GoalCondition, Run, ScenarioWorld, SetbackHit};
 
 /// The longest time to wait for a change, in microseconds.
 const MAX_WAIT_US: u64 = 200_000;
+/// The same limit for a presentation, in which every press should show something.
+const MAX_PRESENTED_WAIT_US: u64 = 10_000_000;
 /// The most events to simulate in one search, or in the preparation of a challenge.
 const MAX_EVENTS: u64 = 50_000;
 /// The most events to simulate in one search, times the number of servers. An event takes longer in
 /// a larger cluster, and the page is blocked meanwhile.
 const MAX_SEARCH_WORK: u64 = 250_000;
+
+/// The most events before the playhead in which to look for the previous change.
+const MAX_EVENTS_BACK: u64 = 5_000;
 
 /// The time within which an action has its outcome, in election timeouts. It allows for a split
 /// vote, followed by a client's timeout.
@@ -25,6 +30,8 @@ struct VisibleState {
     servers: Vec<Option<(Role, Position, Index)>>,
     /// The number of requests that have been completed or abandoned.
     responses: u64,
+    cut_links: usize,
+    violations: usize,
     goals_met: usize,
     setback: Option<SetbackHit>,
 }
@@ -45,6 +52,9 @@ impl VisibleState {
                 .iter()
                 .map(|client| client.completed() + client.abandoned())
                 .sum(),
+            cut_links: world.links().filter(|link| link.cut).count(),
+            // The goals of a challenge say which violations matter.
+            violations: progress.map_or(world.violations().len(), |_| 0),
             goals_met: progress.map_or(0, |progress| progress.goals_met),
             setback: progress.and_then(|progress| progress.loss.or(progress.miss)),
         }
@@ -52,17 +62,45 @@ impl VisibleState {
 }
 
 impl Run {
-    /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log
-    /// or a commit index, a response to a client, a goal or a setback. After 200 ms or too many
+    /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log,
+    /// a commit index or a link, a response to a client, a violation, a goal or a setback. After 200 ms or too many
     /// events without a change, returns the time that the search has reached.
     ///
     /// If the next goal of a challenge is a period without a leader, the search covers that period
     /// and ignores failed elections.
     pub fn next_change(&self, now: Time) -> Time {
+        self.next_change_within(now, MAX_WAIT_US)
+    }
+
+    /// Like [`Run::next_change`], but waits for up to ten seconds.
+    pub fn next_presented_change(&self, now: Time) -> Time {
+        self.next_change_within(now, MAX_PRESENTED_WAIT_US)
+    }
+
+    /// Returns the time of the last change before `now`, or else the earliest time that the search
+    /// has covered.
+    pub fn previous_change(&self, now: Time) -> Time {
+        let mut cursor = self.cursor_at(self.moment().saturating_sub(MAX_EVENTS_BACK));
+        let mut change = cursor.world().now();
+        let mut before = VisibleState::of(cursor.world(), false);
+        while cursor.moment() < self.moment()
+            && cursor.step(self).is_some()
+            && cursor.world().now() < now
+        {
+            let after = VisibleState::of(cursor.world(), false);
+            if after != before {
+                change = cursor.world().now();
+                before = after;
+            }
+        }
+        change
+    }
+
+    fn next_change_within(&self, now: Time, wait_us: u64) -> Time {
         let period_us = leaderless_period_us(self.world());
         // Goals are checked only at events, and the first event after the period may come much
         // later, so the search covers twice the period.
-        let deadline = now.after_us(period_us.map_or(MAX_WAIT_US, |us| us.saturating_mul(2)));
+        let deadline = now.after_us(period_us.map_or(wait_us, |us| us.saturating_mul(2)));
         let max_events = self.max_search_events();
 
         let state = |run: &Run| VisibleState::of(run.world(), period_us.is_some());

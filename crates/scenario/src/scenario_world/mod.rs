@@ -305,7 +305,7 @@ impl ScenarioWorld {
         self.progress.as_deref()
     }
 
-    /// Returns the pending invitation if it is due next and can be performed.
+    /// Returns the pending invitation if it is due next, and can be performed or is refused.
     ///
     /// An interactive player should pause here. Stepping further makes the scenario perform the
     /// action itself.

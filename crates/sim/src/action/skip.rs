@@ -34,6 +34,18 @@ pub enum SkipReason {
     Refused(AdminRefusal),
 }
 
+impl SkipReason {
+    /// Returns whether the action reached a server, which turned it down by a rule of Raft.
+    pub fn is_refusal(&self) -> bool {
+        use FailedPrecondition::{LeaseActive, MayNotLead};
+        matches!(
+            self,
+            SkipReason::Refused(AdminRefusal::Change(_) | AdminRefusal::Transfer(_))
+                | SkipReason::NotPossible(MayNotLead(_) | LeaseActive(_))
+        )
+    }
+}
+
 /// An unmet precondition that prevents an action from being performed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FailedPrecondition {

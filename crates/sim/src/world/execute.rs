@@ -23,12 +23,20 @@ use crate::world::targets::Groups;
     reason = "a method of `Driver` is not generic over the driver's lifetime"
 )]
 impl World {
-    /// Returns whether `action` would have an effect now. Tries it on a clone of the world, to
-    /// avoid duplicating each action's preconditions.
+    /// Returns whether `action` would have an effect now.
     pub fn has_effect(&self, action: &Action) -> bool {
+        self.skip_reason(action).is_none()
+    }
+
+    /// Returns why `action` would be skipped now, if it would. Tries it on a clone of the world, to
+    /// avoid duplicating each action's preconditions.
+    pub fn skip_reason(&self, action: &Action) -> Option<SkipReason> {
         let mut trial = self.clone();
         trial.perform_action(action.clone(), Author::User, &mut ());
-        matches!(trial.cx.event.kind, EventKind::Acted { skipped: None, .. })
+        match trial.cx.event.kind {
+            EventKind::Acted { ref skipped, .. } => skipped.clone(),
+            _ => Some(SkipReason::NothingToDo),
+        }
     }
 
     /// Performs an action and records it in the current event.
