@@ -6,8 +6,11 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_scenario::Run;
+use raftworks_sim::Time;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
+use raftworks_view::timeline::Position;
+use raftworks_view::timeline::steps::first_caption;
 
 use crate::input;
 use crate::output::{SUCCESS, print};
@@ -20,9 +23,9 @@ pub(crate) struct LinkArguments {
     /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// Time such as 1.2s, or the first words of a caption
-    #[arg(long, value_name = "TIME", default_value = "0s")]
-    at: String,
+    /// Time such as 1.2s, or the first words of a caption [default: the first caption, or 0s]
+    #[arg(long, value_name = "TIME")]
+    at: Option<String>,
     /// URL of the playground; if omitted, print only the URL fragment
     #[arg(long, value_name = "URL", value_parser = parse_base_url)]
     base_url: Option<String>,
@@ -41,7 +44,12 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let mut run = Run::new(Arc::new(scenario), seed).without_checkpoints();
 
     let end = run.end_with_captions();
-    let at = resolve_position_option(&mut run, end, "at", &arguments.at)?;
+    let at = match &arguments.at {
+        Some(text) => resolve_position_option(&mut run, end, "at", text)?,
+        None => first_caption(&run)
+            .filter(|_| !run.scenario().is_challenge())
+            .unwrap_or(Position::at(Time(0))),
+    };
     at.seek(&mut run);
     crate::run_length::check(&run)?;
 

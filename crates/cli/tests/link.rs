@@ -53,6 +53,16 @@ fn link_opens_at_its_caption_even_if_another_follows_at_once() {
 }
 
 #[test]
+fn link_opens_a_lesson_at_its_first_caption() {
+    for start in ["0s", "300ms"] {
+        let text = format!("at {start} say \"First.\"\nthen say \"Second.\"\nthen crash 1\n");
+        let url = stdout(&raftworks(&["link", &file("lesson.raft", text.as_bytes())]));
+        let run = share_link::decode(url.trim()).unwrap().run().unwrap();
+        assert_eq!(&*run.world().caption().unwrap().text, "First.", "{start}");
+    }
+}
+
+#[test]
 fn link_replays_user_actions_and_warns_about_version_mismatch() {
     let output = raftworks(&["run", "--explain", "--link", &shared_link(&"0".repeat(16))]);
     assert_stdout_contains(&output, "S2 is down.");
