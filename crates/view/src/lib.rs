@@ -22,6 +22,7 @@
 //! - `setup`: the writes that prepare a new cluster.
 //! - `scenarios`: the built-in scenarios.
 //! - `describe`: names and sentences for the simulator's values.
+//! - `server_names`: the authors' names for their servers.
 //! - `i18n`: the message catalogs and number formatting.
 //! - `markup`: escaping, SVG and number formatting.
 
@@ -45,6 +46,7 @@ pub mod recording;
 pub mod scenarios;
 pub mod selection;
 pub mod sequence;
+pub mod server_names;
 mod setup;
 pub mod timeline;
 

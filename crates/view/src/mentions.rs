@@ -5,6 +5,8 @@ use raftworks_scenario::{GoalCondition, ScenarioWorld};
 use raftworks_sim::{Index, ServerId};
 
 use crate::markup::emphasis;
+use crate::server_names::ServerNames;
+use crate::timeline::split_first_sentence;
 
 /// The longest range of entries that is highlighted, and the distance from the end of each log
 /// within which a term is looked up.
@@ -44,13 +46,15 @@ impl Mentions {
     fn in_text(world: &ScenarioWorld, text: &str) -> Mentions {
         let sentences = || text.split(['.', '?', '!']).map(words);
         let server = |word: &&str| Some(ServerId(word.strip_prefix('S')?.parse().ok()?));
-        let headline = sentences().next().unwrap_or_default();
+        let (headline, _) = split_first_sentence(text);
+        let mut servers = ServerNames::of(world.scenario()).mentioned_in(headline);
+        servers.extend(words(headline).iter().filter_map(server));
         Mentions {
             indexes: sentences()
                 .map(|words| indexes_in(world, &words))
                 .find(|indexes| !indexes.is_empty())
                 .unwrap_or_default(),
-            servers: headline.iter().filter_map(server).collect(),
+            servers,
         }
     }
 }

@@ -66,13 +66,13 @@ fn introduction_text() -> String {
         "<div class=\"sentence\"><h1 class=\"headline\">{}</h1><p class=\"more\">",
         escape::xml(headline)
     );
-    for (span, is_bold) in emphasis::spans(details) {
-        let (open, close) = if is_bold {
+    for span in emphasis::spans(details) {
+        let (open, close) = if span.is_bold {
             ("<strong>", "</strong>")
         } else {
             ("", "")
         };
-        write!(html, "{open}{}{close}", escape::xml(span)).unwrap();
+        write!(html, "{open}{}{close}", escape::xml(span.text)).unwrap();
     }
     html + "</p></div>"
 }

@@ -23,13 +23,20 @@ use crate::player::Player;
 use crate::recording::Part;
 use crate::tabs::challenge;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
-use crate::tabs::lazy::{Failures, Labs, Panels, recording_panels, use_lazy};
+use crate::tabs::lazy::{Failures, Labs, Panels, Sequence, recording_panels, use_lazy};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
 pub(super) struct EmbeddedPlayerProps {
     pub(super) ui: UiContext,
     pub(super) embedding: Embedding,
+}
+
+/// The modules of the views, each `None` until it has been downloaded.
+#[derive(Clone, Copy)]
+struct Modules {
+    panels: Option<Panels>,
+    sequence: Option<Sequence>,
 }
 
 /// The root component of `embed.html`.
@@ -41,7 +48,12 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let is_crdt = embedding.views == [EmbedView::Crdt];
 
     let is_lazy = |view: &EmbedView| needs_panels(&ui.state, *view);
-    let lazy = use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy));
+    let shows_sequence = embedding.views.contains(&EmbedView::Sequence)
+        || (ui.state.is_recording() && ui.state.main_view == MainView::Sequence);
+    let lazy = Modules {
+        panels: use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy)),
+        sequence: use_lazy::<Sequence>(ui, shows_sequence),
+    };
     let labs = use_lazy::<Labs>(ui, is_crdt);
     let failures = use_lazy::<Failures>(ui, ui.state.is_recording());
     let recording = failures.filter(|_| ui.state.is_recording());
@@ -113,13 +125,12 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 
 fn needs_panels(state: &AppState, view: EmbedView) -> bool {
     match view {
-        EmbedView::Cluster => state.is_recording() && state.main_view != MainView::Cluster,
-        EmbedView::Crdt => false,
+        EmbedView::Cluster | EmbedView::Sequence | EmbedView::Crdt => false,
         EmbedView::RecordingPanels => {
             !matches!(state.panel, None | Some(Panel::Properties | Panel::Steps))
                 || state.selection != Selection::Nothing
         }
-        EmbedView::Sequence | EmbedView::Panel(_) => true,
+        EmbedView::Panel(_) => true,
     }
 }
 
@@ -149,7 +160,7 @@ fn recording_view(
     ui: &UiContext,
     shown: EmbedView,
     recording: Failures,
-    lazy: Option<Panels>,
+    lazy: Modules,
     failure: &FailureDisplay,
 ) -> Html {
     match shown {
@@ -160,24 +171,27 @@ fn recording_view(
         EmbedView::RecordingPanels => html! {
             <>
                 { (recording.recording)(ui, Part::Toolbar) }
-                { (recording.recording)(ui, recording_panels(ui, lazy)) }
+                { (recording.recording)(ui, recording_panels(ui, lazy.panels)) }
             </>
         },
         EmbedView::Sequence | EmbedView::Panel(_) | EmbedView::Crdt => view(ui, shown, lazy),
     }
 }
 
-/// Renders one view. All views except the cluster view are in the lazily loaded module.
-fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>) -> Html {
-    match (view, lazy) {
-        (EmbedView::Cluster, _) => html! { <ClusterPane ui={ui.clone()} /> },
-        (EmbedView::Sequence, Some(lazy)) => (lazy.sequence_view)(ui),
-        (EmbedView::Panel(panel), Some(lazy)) => (lazy.panel)(&UiContext {
-            state: Rc::new(ui.state.with_change(&UiChange::ShowPanel(panel))),
-            ..ui.clone()
+/// Renders one view. All views except the cluster view are in lazily loaded modules.
+fn view(ui: &UiContext, view: EmbedView, lazy: Modules) -> Html {
+    match view {
+        EmbedView::Cluster => html! { <ClusterPane ui={ui.clone()} /> },
+        EmbedView::Sequence => lazy
+            .sequence
+            .map_or_default(|sequence| (sequence.render)(ui)),
+        EmbedView::Panel(panel) => lazy.panels.map_or_default(|panels| {
+            (panels.panel)(&UiContext {
+                state: Rc::new(ui.state.with_change(&UiChange::ShowPanel(panel))),
+                ..ui.clone()
+            })
         }),
-        // `EmbeddedPlayer` renders the CRDT view, and `recording_view` a recording's panels. The
-        // other views appear once `lazy` has loaded.
-        (EmbedView::Crdt | EmbedView::RecordingPanels, _) | (_, None) => Html::default(),
+        // `EmbeddedPlayer` renders the CRDT view, and `recording_view` a recording's panels.
+        EmbedView::Crdt | EmbedView::RecordingPanels => Html::default(),
     }
 }

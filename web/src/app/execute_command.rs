@@ -3,7 +3,6 @@
 use raftworks_sim::Action;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
-use raftworks_view::explain::narration::is_narrated;
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
@@ -211,10 +210,6 @@ fn open_in_explore(player: &Player) {
 
 /// Executes a playback command. Forward and Back take larger steps in a presentation.
 fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
-    let is_free_play = state.tab == Tab::Explore
-        && !playback.run().scenario().is_challenge()
-        && playback.run().captions().is_empty()
-        && !is_narrated(playback.run());
     if matches!(command, PlaybackCommand::First | PlaybackCommand::Latest) {
         playback.stay_paused();
     }
@@ -229,11 +224,14 @@ fn execute_playback_command(playback: &mut Playback, state: &AppState, command: 
         PlaybackCommand::Forward if state.is_presenting => {
             let has_advanced = playback.next_step();
             if !has_advanced {
-                playback.step_by(1);
+                playback.present_next_change();
             }
         }
         PlaybackCommand::Forward => playback.step_by(1),
-        PlaybackCommand::Back if !state.is_presenting || is_free_play => playback.step_by(-1),
+        PlaybackCommand::Back if !state.is_presenting => playback.step_by(-1),
+        PlaybackCommand::Back if playback.step_position().number == 0 => {
+            playback.return_to_previous_change();
+        }
         PlaybackCommand::Back | PlaybackCommand::PreviousStep => {
             playback.previous_step();
         }

@@ -16,13 +16,18 @@ use crate::platform;
 const CONTROLS: [&str; 2] = [".pill", "button, a[href], summary, [tabindex='0']"];
 
 /// The containers that have a better successor than a nearby control, and the candidates for it.
-const SUCCESSORS: [(&str, &[&str]); 5] = [
+const SUCCESSORS: [(&str, &[&str]); 6] = [
     ("[data-panel=more]", &["[data-command=more-tools]"]),
     ("[data-part=gallery]", &["[data-command=lab-back]"]),
     ("[data-part=verbs]", &[".cluster .chosen[tabindex]"]),
     (
         "[data-part=sides]",
         &["[data-command=partition]", "[data-command=heal]"],
+    ),
+    // The nearest control is a server, whose focus ring the audience would take for a highlight.
+    (
+        ".presenting .narration",
+        &[".step-next", "[data-command=play]"],
     ),
     (".work", &[".brief-text", ".code-text", "[data-pane=code]"]),
 ];

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use super::icons::{Icon, icon};
 use super::menu::health_note;
 use super::{UiContext, use_view_model};
-use crate::components::caption::with_identifiers;
+use crate::components::caption::with_names;
 use crate::platform::{self, label_id};
 use crate::player::UpdateRate;
 
@@ -47,7 +47,7 @@ fn SelectionBar(ui: &UiContext) -> Html {
 
     html! {
         <div class="action-bar" data-part="verbs" role="group" aria-labelledby={label_id(t!("player-actions"))}>
-            <p>{ with_identifiers(&labels::panel(Panel::Controls, selection)) }</p>
+            <p>{ with_names(&ui.player, &labels::panel(Panel::Controls, selection)) }</p>
             { for commands.iter().map(|(note, item)| command_button(ui, item, note.as_deref())) }
             <button
                 type="button"
@@ -76,7 +76,7 @@ fn command_button(ui: &UiContext, item: &CommandItem, note: Option<&str>) -> Htm
             data-command={item.name.clone()}
             {onclick}
         >
-            <span>{ &item.name }</span>{ health_note(note) }
+            <span>{ ui.player.named(&item.name) }</span>{ health_note(note) }
         </button>
     }
 }
@@ -180,7 +180,7 @@ fn PartitionBar(ui: &UiContext) -> Html {
             role="group"
             aria-labelledby={label_id(t!("player-choose-sides"))}
         >
-            <p data-announce={spoken}>{ description }{ health_note(view.note.as_deref()) }</p>
+            <p data-announce={spoken}>{ ui.player.named(&description) }{ health_note(view.note.as_deref()) }</p>
             <button type="button" class="tool is-filled" data-command="cut-sides" {disabled} {onclick}>
                 { t!("player-cut") }
             </button>

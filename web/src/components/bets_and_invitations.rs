@@ -50,7 +50,7 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
     });
     html! {
         if let Some(outcome) = &*outcome {
-            <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()}>{ outcome }</p>
+            <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()} data-verbatim="">{ outcome }</p>
         }
     }
 }
@@ -68,7 +68,7 @@ pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
             let server = servers.first().copied();
             html! {
                 <button type="button" class="pill" data-part="invited" onclick={on_choice(player, shown, server)}>
-                    { invitation_label(action, server) }
+                    { player.named(&invitation_label(action, server)) }
                 </button>
             }
         }
@@ -124,10 +124,15 @@ fn on_choice(player: &Player, shown: &Offer, server: Option<ServerId>) -> Callba
     })
 }
 
-/// Performs an invited action and resumes playback.
+/// Performs an invited action and resumes playback. One that is going to be refused is left to the
+/// scenario, which then continues.
 fn accept(player: &Player, action: Action) {
-    player.act(action);
-    player.play();
+    if player.with(|run, _| run.world().fulfills_invitation(&action)) {
+        player.act(action);
+        player.play();
+    } else {
+        player.update(Playback::skip_prompt);
+    }
     focus_next_button();
 }
 
@@ -185,13 +190,15 @@ fn server_button(player: &Player, shown: &Offer, server: ServerId) -> Html {
         OfferKind::Invitation(action) => ("invited", invitation_label(action, Some(server))),
         OfferKind::Bet => ("bet", t!("player-bet-on", server)),
     };
+    let names = player.server_names();
+    let label = names.apply(&label);
     let onclick = on_choice(player, shown, Some(server));
 
     html! {
         <button
             type="button"
             key={server.0}
-            class="pill is-line"
+            class={classes!("pill", "is-line", names.get(server).map(|_| "is-named"))}
             translate="no"
             data-part={part}
             data-server={server.to_string()}
@@ -199,7 +206,7 @@ fn server_button(player: &Player, shown: &Offer, server: ServerId) -> Html {
             aria-label={label}
             {onclick}
         >
-            { format!("S{server}") }
+            { names.name(server) }
         </button>
     }
 }

@@ -81,7 +81,8 @@ fn on_select(ui: &UiContext, selection: Selection) {
     }
 
     // A click on a server answers a bet or an invitation that offers it.
-    let has_prompts = state.tab == Tab::Learn && state.allows_actions() && !is_partitioning;
+    let is_lesson = state.tab == Tab::Learn || ui.presents_lesson();
+    let has_prompts = is_lesson && state.allows_actions() && !is_partitioning;
     if has_prompts && let Selection::Server(id) = selection {
         let has_answered = choose_server(&ui.player, id);
         if has_answered {

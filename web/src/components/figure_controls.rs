@@ -8,6 +8,7 @@ use raftworks_view::app::figure::Phase;
 use raftworks_view::app::sandbox::without_script;
 use raftworks_view::app::share_link::{self, ShareLink};
 use raftworks_view::explain::narration::{spoken_status, status_text};
+use raftworks_view::markup::direction::direction;
 use raftworks_view::markup::emphasis;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
@@ -39,7 +40,7 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
             { icon_button("reset", t!("figure-reset"), Icon::Replay, ui.update_on_click(Playback::reset_figure)) }
             { explore_link(player) }
             // Keyboard users must be able to scroll a long status.
-            <p data-part="outcome" data-announce={texts.spoken.clone()} tabindex="0">
+            <p data-part="outcome" dir={direction(&texts.caption)} data-announce={texts.spoken.clone()} data-verbatim="" tabindex="0">
                 { emphasized(&texts.caption) }
             </p>
         </section>

@@ -81,6 +81,11 @@ impl UiContext {
         self.is_sandbox() || self.state.shows_panel()
     }
 
+    /// Returns whether the user's own lesson is presented, which then looks like a chapter.
+    pub fn presents_lesson(&self) -> bool {
+        presents_lesson(&self.player, &self.state)
+    }
+
     /// Returns whether presentation mode leaves only the caption beside the cluster. Explore keeps
     /// its usual column instead.
     pub fn shows_slides(&self) -> bool {
@@ -142,6 +147,17 @@ impl UiContext {
 
 /// Returns whether the page shows Explore with all of its controls.
 pub(crate) fn is_sandbox(player: &Player, state: &AppState) -> bool {
+    is_ordinary_run_in_explore(player, state) && !presents_lesson(player, state)
+}
+
+fn presents_lesson(player: &Player, state: &AppState) -> bool {
+    state.is_presenting
+        && is_ordinary_run_in_explore(player, state)
+        && player.live().is_none()
+        && player.has_own_captions()
+}
+
+fn is_ordinary_run_in_explore(player: &Player, state: &AppState) -> bool {
     let is_restricted = state.is_embed() || player.shows_recording() || player.is_challenge();
     state.tab == Tab::Explore && !is_restricted
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use raftworks_scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
 use raftworks_view::explain::narration::split_cue;
+use raftworks_view::markup::direction::direction;
 use raftworks_view::t;
 use raftworks_view::timeline::join_sentences;
 use web_sys::HtmlElement;
@@ -68,12 +69,12 @@ pub(crate) fn use_question(player: &Player) -> Html {
     html! {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-labelledby={label_id(t!("editor-prediction"))}>
-                <div class="choices" data-announce={spoken_choices}>
+                <div class="choices" dir={direction(&question.text)} data-announce={spoken_choices} data-verbatim="">
                     { for choices }
                 </div>
                 <div class="verdict">
                     if answer.is_some() {
-                        <p data-part="verdict" data-announce={spoken}>
+                        <p data-part="verdict" dir={direction(explanation)} data-announce={spoken} data-verbatim="">
                             if let Some(feedback) = feedback {
                                 <b>{ feedback }</b>{ " " }
                             }

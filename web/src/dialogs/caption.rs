@@ -6,6 +6,7 @@ use std::rc::Rc;
 use raftworks_scenario::{MAX_TEXT_CHARS, RunCaption};
 use raftworks_sim::Time;
 use raftworks_view::app::caption_form::CaptionForm;
+use raftworks_view::markup::direction::direction;
 use raftworks_view::{i18n, t};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -57,7 +58,7 @@ pub(super) fn CaptionDialog(props: &CaptionDialogProps) -> Html {
         <div class="caption-form">
             <label>
                 { t!("caption-at", time) }
-                <textarea ref={editor.area.clone()} rows="3" autofocus=true aria-describedby="caption-hint"
+                <textarea ref={editor.area.clone()} rows="3" dir={direction(&editor.text())} autofocus=true aria-describedby="caption-hint"
                     data-part="caption-text" data-unfinished={editor.has_typed_text().then_some("")} {oninput} {onkeydown} />
             </label>
             <p id="caption-hint" class="quiet">{ t!("caption-hint", limit = MAX_TEXT_CHARS) }</p>
@@ -217,7 +218,7 @@ fn caption_list(captions: &[RunCaption], form: &CaptionForm, choose: &Callback<u
         html! {
             <button type="button" data-part="caption-row" aria-current={is_current} {onclick}>
                 <span class="quiet">{ i18n::time(caption.time.0) }</span>
-                <span class="by-user">{ &*caption.text }</span>
+                <span class="by-user" dir={direction(&caption.text)}>{ &*caption.text }</span>
             </button>
         }
     };

@@ -11,6 +11,9 @@ use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, use_player};
 use crate::platform::label_id;
 
+/// The longest note with names that fits on a button.
+const MAX_NOTE_CHARS: usize = 10;
+
 /// A grid of buttons. They never move: one that has nothing to do is disabled.
 #[component]
 pub(crate) fn Faults(ui: &UiContext) -> Html {
@@ -79,6 +82,8 @@ fn command_of(world: &ScenarioWorld, key: &str) -> Option<UiCommand> {
 impl FaultButton {
     fn render(&self, ui: &UiContext) -> Html {
         let key = self.key;
+        let fits = |note: &str| note.chars().count() <= MAX_NOTE_CHARS;
+        let note = ui.player.server_names().apply_if(&self.note, &fits);
         // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
         html! {
             <button
@@ -90,7 +95,7 @@ impl FaultButton {
                 aria-disabled={(!self.is_enabled).then_some("true")}
                 onclick={ui.find_on_click(move |world| command_of(world, key))}
             >
-                { &self.label }{ " " }<small>{ with_identifiers(&self.note) }</small>
+                { &self.label }{ " " }<small>{ with_identifiers(&note) }</small>
             </button>
         }
     }

@@ -19,7 +19,7 @@ use yew::prelude::*;
 use super::controls::{line_hint, segment};
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
-use crate::player::{Playback, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// Whether the user's draft can be applied now.
 #[derive(Default, PartialEq)]
@@ -96,7 +96,7 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     };
     html! {
         <div class="members" data-part="members">
-            { for rows.iter().map(|&row| role_picker(row, &choose)) }
+            { for rows.iter().map(|&row| role_picker(&ui.player, row, &choose)) }
             <p class="quiet" data-part="unapplied">{ is_edited.then_some(t!("panel-members-unapplied")) }</p>
             <div class="control-row">
                 <button
@@ -109,16 +109,16 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
                     { t!("members-change-jointly") }
                 </button>
                 <p class="health-note" data-part="health-note" aria-live="polite">
-                    { verdict.note.as_deref().map(capitalize) }
+                    { verdict.note.as_deref().map(|note| ui.player.named(&capitalize(note))) }
                 </p>
             </div>
-            <p>{ summary(&view) }</p>
+            <p>{ ui.player.named(&summary(&view)) }</p>
             { line_hint(ui, example) }
         </div>
     }
 }
 
-fn role_picker(row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Html {
+fn role_picker(player: &Player, row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Html {
     let server = row.server;
     let note = row.is_changed().then(|| {
         let role = member_role_name(row.current);
@@ -138,9 +138,9 @@ fn role_picker(row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Htm
             class="member"
             data-member={server.to_string()}
             role="group"
-            aria-labelledby={label_id(&t!("members-server-new-role", server))}
+            aria-labelledby={label_id(&player.named(&t!("members-server-new-role", server)))}
         >
-            <b translate="no">{ t!("panel-server", server) }{ row.is_changed().then_some("*") }</b>
+            <b translate="no">{ player.server_names().name(server) }{ row.is_changed().then_some("*") }</b>
             <div class="segments">{ for segments }</div>
         </div>
     }

@@ -11,7 +11,7 @@ use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 
 /// The palette index of a pixel that stays as it was.
 const UNCHANGED: u8 = 0;
-/// Number of pixels of one color that make it a flat color.
+/// Number of pixels of one color that make it a flat color. So does one pixel inside an area.
 const FLAT_PIXELS: usize = 200;
 /// The greatest error in a channel of a blend, unless the palette is too small for that.
 const TOLERANCE: u8 = 8;
@@ -33,6 +33,9 @@ struct Change {
     x: u16,
     y: u16,
     color: Color,
+    /// Whether a pixel beside it and one above or below it have its color. An error in the color of
+    /// such an area would stay behind as a ghost of what was there.
+    is_in_area: bool,
 }
 
 impl GifWriter {
@@ -82,7 +85,14 @@ impl GifWriter {
                 .get(index)
                 .is_some_and(|&old| u32::from_ne_bytes(old) == u32::from_ne_bytes(pixel));
             if !is_same {
+                let is_alike = |distance: usize| {
+                    let neighbors = [index.wrapping_sub(distance), index + distance];
+                    neighbors
+                        .iter()
+                        .any(|&other| pixels.get(other) == Some(&pixel))
+                };
                 changes.push(Change {
+                    is_in_area: is_alike(1) && is_alike(width),
                     x: (index % width) as u16,
                     y: (index / width) as u16,
                     color: [pixel[0], pixel[1], pixel[2]],
@@ -132,12 +142,18 @@ fn frame_of(changes: &[Change]) -> Option<Frame<'static>> {
     })
 }
 
-/// Returns each color of `changes` with its number of pixels, in the order of their [`key`].
+/// Returns each color of `changes` with its weight in pixels, in the order of their [`key`].
 fn color_counts(changes: &[Change]) -> Vec<(Color, usize)> {
     // Runs of one color are common, and much fewer to sort than pixels.
     let mut runs: Vec<(Color, usize)> = changes
         .chunk_by(|a, b| key(a.color) == key(b.color))
-        .map(|run| (run[0].color, run.len()))
+        .map(|run| {
+            let is_in_area = run.iter().any(|change| change.is_in_area);
+            (
+                run[0].color,
+                run.len() + FLAT_PIXELS * usize::from(is_in_area),
+            )
+        })
         .collect();
     runs.sort_unstable_by_key(|&(color, _)| key(color));
 
@@ -261,6 +277,14 @@ mod tests {
         let frames = [0, 30, 30, 30, 44].map(square_at);
         let expected = [(0, 5), (30, 15), (44, 5)].map(|(left, delay)| (square_at(left), delay));
         assert!(round_trip(&frames) == expected);
+    }
+
+    #[test]
+    fn a_small_label_leaves_no_ghost_beside_a_large_change() {
+        let label = pixels(|x, y| if x < 6 && y < 6 { [0; 3] } else { BACKGROUND });
+        // The large area is closer to the background than the tolerance for blends.
+        let after = pixels(|_, y| if y > 30 { [240, 239, 236] } else { BACKGROUND });
+        assert!(round_trip(&[label, after.clone()])[1].0 == after);
     }
 
     #[test]

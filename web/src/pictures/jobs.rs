@@ -1,7 +1,7 @@
 //! Makes the files of the Share dialog without blocking the page.
 
 use futures_util::future::{AbortHandle, abortable};
-use raftworks_view::export::{GIF_MAX_MS, Picture, Snapshot};
+use raftworks_view::export::{GIF_MAX_MS, Picture, SVG_MAX_MS, Snapshot};
 use raftworks_view::t;
 use raftworks_view::timeline::Position;
 use yew::Callback;
@@ -45,14 +45,14 @@ pub(super) fn pause() -> impl AsyncFnMut() {
     }
 }
 
-/// Makes an animated SVG of at most `max_ms`. The error is a message for the user.
+/// Makes an animated SVG. The error is a message for the user.
 pub(super) async fn animated_svg(
     snapshot: &Snapshot,
     start: Position,
-    max_ms: f64,
+    speed: Option<u8>,
 ) -> Result<Picture, &'static str> {
     let pause = &mut pause();
-    let cut = snapshot.fit(start, max_ms, pause).await;
+    let cut = snapshot.fit(start, SVG_MAX_MS, speed, pause).await;
     let cut = cut.ok_or(t!("export-caption-too-long"))?;
     let footage = snapshot.record(&cut, pause).await;
     Ok(snapshot.animated_svg(&cut, &footage))
@@ -62,10 +62,11 @@ pub(super) async fn animated_svg(
 pub(super) async fn gif(
     snapshot: &Snapshot,
     start: Position,
+    speed: Option<u8>,
     progress: Callback<u32>,
 ) -> Result<Vec<u8>, &'static str> {
     let pause = &mut pause();
-    let cut = snapshot.fit(start, GIF_MAX_MS, pause).await;
+    let cut = snapshot.fit(start, GIF_MAX_MS, speed, pause).await;
     let cut = cut.ok_or(t!("export-caption-too-long"))?;
     let footage = snapshot.record(&cut, pause).await;
 

@@ -14,7 +14,7 @@ use std::rc::Rc;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, UiChange};
 use raftworks_view::explain::counterexample::Counterexample;
-use raftworks_view::export::Cut;
+use raftworks_view::export::{Cut, SPEEDS};
 use raftworks_view::{i18n, t};
 use state::{Cuts, Exporter};
 use web_sys::HtmlSelectElement;
@@ -124,6 +124,7 @@ fn animation_controls(exporter: &Rc<Exporter>) -> Html {
             </div>
             if has_begun {
                 { start_field(exporter) }
+                { speed_field(exporter) }
             }
             <p class="quiet" data-part="animation-length">{ note }</p>
         </section>
@@ -155,6 +156,27 @@ fn start_field(exporter: &Rc<Exporter>) -> Html {
     }
 }
 
+fn speed_field(exporter: &Rc<Exporter>) -> Html {
+    let chooser = Rc::clone(exporter);
+    let onchange = move |event: Event| {
+        let select: HtmlSelectElement = event.target_unchecked_into();
+        Rc::clone(&chooser).choose_speed(select.value().parse().ok());
+    };
+
+    let chosen = exporter.speed.get();
+    html! {
+        <label>
+            { t!("export-speed") }
+            <select data-part="animation-speed" {onchange}>
+                <option value="" selected={chosen.is_none()}>{ t!("export-speed-automatic") }</option>
+                { for SPEEDS.map(|speed| html! {
+                    <option value={speed.to_string()} selected={chosen == Some(speed)}>{ format!("{speed}×") }</option>
+                }) }
+            </select>
+        </label>
+    }
+}
+
 fn length_note(cuts: &Cuts) -> String {
     let start = |cut: &Cut| i18n::time(cut.from.time.0);
     match (&cuts.gif, &cuts.svg) {
@@ -167,7 +189,14 @@ fn length_note(cuts: &Cuts) -> String {
             )
         }
         (Some(gif), _) if gif.is_shortened => t!("export-too-long", time = start(gif)),
-        (Some(gif), _) => t!("export-length", seconds = seconds(gif)),
+        (Some(gif), Some(svg)) if gif.speed != svg.speed => t!(
+            "export-lengths",
+            gif = seconds(gif),
+            gif_speed = gif.speed,
+            svg = seconds(svg),
+            svg_speed = svg.speed
+        ),
+        (Some(gif), _) => t!("export-length", seconds = seconds(gif), speed = gif.speed),
     }
 }
 

@@ -49,6 +49,8 @@ pub(super) struct Exporter {
     pub(super) starts: Starts,
     /// Index of the chosen start.
     pub(super) start: Cell<usize>,
+    /// The chosen speed, or `None` for the slowest that fits.
+    pub(super) speed: Cell<Option<u8>>,
     /// `None` until the chosen range has been measured.
     pub(super) cuts: RefCell<Option<Cuts>>,
     animation: RefCell<Option<Rc<Preview>>>,
@@ -76,6 +78,8 @@ impl Exporter {
             Snapshot::new(Screen {
                 run,
                 pacer,
+                selection: ui.state.selection,
+                arrangement: &player.arrangement(),
                 counterexample,
                 is_external,
                 theme: platform::shown_theme(),
@@ -98,6 +102,7 @@ impl Exporter {
             snapshot,
             start: Cell::new(starts.default),
             starts,
+            speed: Cell::default(),
             cuts: RefCell::default(),
             animation: RefCell::default(),
             shows_animation: Cell::default(),
@@ -190,6 +195,15 @@ impl Exporter {
 impl Exporter {
     pub(super) fn choose_start(self: Rc<Self>, index: usize) {
         self.start.set(index);
+        self.show_choice();
+    }
+
+    pub(super) fn choose_speed(self: Rc<Self>, speed: Option<u8>) {
+        self.speed.set(speed);
+        self.show_choice();
+    }
+
+    fn show_choice(self: Rc<Self>) {
         self.shows_animation.set(true);
         self.report("");
         self.prepare();
@@ -206,10 +220,11 @@ impl Exporter {
         self.preparing.set(Some(Task::spawn(async move {
             let pause = &mut jobs::pause();
             let snapshot = &exporter.snapshot;
-            let gif = snapshot.fit(start, GIF_MAX_MS, pause).await;
+            let speed = exporter.speed.get();
+            let gif = snapshot.fit(start, GIF_MAX_MS, speed, pause).await;
             let svg = match &gif {
-                Some(whole) if !whole.is_shortened => gif.clone(),
-                _ => snapshot.fit(start, SVG_MAX_MS, pause).await,
+                Some(whole) if !whole.is_shortened && whole.speed == 1 => gif.clone(),
+                _ => snapshot.fit(start, SVG_MAX_MS, speed, pause).await,
             };
             let shown = gif.clone();
             exporter.cuts.replace(Some(Cuts { gif, svg }));
@@ -229,13 +244,14 @@ impl Exporter {
         self.save_animation(".gif", "image/gif", async |exporter, start| {
             let watcher = Rc::clone(&exporter);
             let progress = Callback::from(move |percent| watcher.set_progress(Some(percent)));
-            jobs::gif(&exporter.snapshot, start, progress).await
+            jobs::gif(&exporter.snapshot, start, exporter.speed.get(), progress).await
         });
     }
 
     pub(super) fn save_animated_svg(self: Rc<Self>) {
         self.save_animation(" animated.svg", SVG_TYPE, async |exporter, start| {
-            let picture = jobs::animated_svg(&exporter.snapshot, start, SVG_MAX_MS).await?;
+            let picture =
+                jobs::animated_svg(&exporter.snapshot, start, exporter.speed.get()).await?;
             Ok(picture.svg.into_bytes())
         });
     }

@@ -31,7 +31,9 @@ pub use playback::{Answer, Origin, Playback, Position, StepPosition};
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, Time};
 use raftworks_view::app::state::{RunKind, UiChange};
+use raftworks_view::cluster::Arrangement;
 use raftworks_view::sequence::Framing;
+use raftworks_view::server_names::ServerNames;
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
@@ -58,6 +60,7 @@ struct Inner {
     search: RefCell<event_search::SearchState>,
     downloads: Cell<Downloads>,
     sequence_framing: Cell<Option<Framing>>,
+    arrangement: RefCell<Arrangement>,
     keeper: RefCell<Option<saved_runs::Keeper>>,
     hooks: Cell<Option<saved_runs::Hooks>>,
     save_timer: platform::TaskTimer,
@@ -127,6 +130,36 @@ impl Player {
     /// Records the part of the sequence diagram that is being painted. Views are not notified.
     pub fn set_sequence_framing(&self, framing: Framing) {
         self.0.sequence_framing.set(Some(framing));
+    }
+
+    /// Returns the arrangement of the cluster view as it was last painted.
+    pub fn arrangement(&self) -> Arrangement {
+        self.0.arrangement.borrow().clone()
+    }
+
+    /// Records the arrangement of the cluster view that is being painted. Views are not notified.
+    pub fn set_arrangement(&self, arrangement: Arrangement) {
+        self.0.arrangement.replace(arrangement);
+    }
+
+    /// Returns the names of the current run's servers.
+    pub fn server_names(&self) -> ServerNames {
+        self.with(|run, _| ServerNames::of(run.scenario()))
+    }
+
+    /// Returns a generated `text` with the servers' names.
+    pub fn named(&self, text: &str) -> String {
+        self.server_names().apply(text)
+    }
+
+    /// Returns whether the run has captions that the user has written, in a scenario or on the run.
+    pub fn has_own_captions(&self) -> bool {
+        let is_own_scenario = self.scenario_key().is_none();
+        self.with(|run, _| {
+            let mut steps = run.scenario().steps.iter();
+            !run.captions().is_empty()
+                || (is_own_scenario && steps.any(|step| !step.directive.texts().is_empty()))
+        })
     }
 
     /// Returns whether playback is running.

@@ -63,7 +63,7 @@ macro_rules! split_point {
     };
 }
 
-/// Explore's panels and the sequence diagram.
+/// Explore's panels.
 #[derive(Clone, Copy)]
 pub(crate) struct Panels {
     /// Renders the open panel with its frame, or else the links to the panels.
@@ -72,8 +72,6 @@ pub(crate) struct Panels {
     pub(crate) panel: fn(&UiContext) -> Html,
     /// Renders the details of the selection.
     pub(crate) inspector: fn(&UiContext) -> Html,
-    /// Renders the sequence diagram.
-    pub(crate) sequence_view: fn(&UiContext) -> Html,
     /// Copies the current run into Explore.
     pub(crate) open_in_explore: fn(&Player),
     /// Explore needs no further download to keep its runs.
@@ -90,13 +88,25 @@ split_point!(
         explore: |ui| html! { <Explore ..ui.clone() /> },
         panel: panels::panel,
         inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
-        sequence_view: panels::sequence_view,
         open_in_explore: Player::open_in_explore,
         saving: Saving {
             keep_runs: Player::keep_runs_in_browser
         },
         saved_runs: |ui| html! { <panels::SavedRunList ..ui.clone() /> },
         alerts: |ui| html! { <panels::Alerts ui={ui.clone()} save_file={run_file_saver(ui)} /> },
+    }
+);
+
+/// The sequence diagram.
+#[derive(Clone, Copy)]
+pub(crate) struct Sequence {
+    pub(crate) render: fn(&UiContext) -> Html,
+}
+
+split_point!(
+    sequence,
+    Sequence {
+        render: panels::sequence_view
     }
 );
 

@@ -8,6 +8,7 @@ pub(crate) mod introduction;
 pub(crate) mod lazy;
 pub(crate) mod lazy_build;
 pub mod learn;
+pub(crate) mod lesson;
 
 use raftworks_sim::Rule;
 use raftworks_view::app::state::Tab;

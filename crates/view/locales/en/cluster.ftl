@@ -55,6 +55,17 @@ drawing-after = after
 drawing-snapshot = snapshot
 drawing-snapshot-to = snapshot to { $index }
 drawing-outside = non-member
+drawing-down-learner = down, learner
+drawing-down-outside = down, non-member
+drawing-quorum =
+    { $count ->
+        [one] 1 voter, { $sizes }
+       *[other] { $count } voters, { $sizes }
+    }
+drawing-quorum-size = quorum { $size }
+drawing-quorum-sizes = election quorum { $election }, commit quorum { $commit }
+    .short = elect { $election }, commit { $commit }
+drawing-joint-quorums = old: { $old } · new: { $new }
 drawing-votes = { $votes } of { $voters } votes
 drawing-votes-needed = { $count ->
     [1] 1 vote, needs { $needed }
@@ -186,3 +197,17 @@ legend-one-way-link = Link that is cut only from left to right
 legend-slow-link = Slow link: at least twice the cluster’s latency
 legend-lossy-link = Link that loses messages
 legend-flapping-link = Link that fails repeatedly, or is clogged
+
+## The reasons for refusing an invited action, after "refuses:"
+
+refused-behind = S{ $server } is behind
+refused-not-leader = not the leader
+refused-no-commit = no commit yet
+refused-pending = change in progress
+refused-transferring = handing over
+refused-no-change = nothing to change
+refused-disjoint = disjoint quorums
+refused-invalid = invalid members
+refused-no-voter = S{ $server } is no voter
+refused-may-not-lead = may not lead
+refused-lease = leader has a lease

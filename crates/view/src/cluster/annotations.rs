@@ -80,7 +80,18 @@ pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
         let runs = cx.layout.seating.order.split(|id| !group.contains(id));
         for run in runs.filter(|run| !run.is_empty()) {
             let first = cx.layout.seating.row(run[0]);
-            rows_box(cx.layout, first, first + run.len() - 1)
+            let mut left = cx.layout.status_left - 0.5 * cx.layout.font;
+            // Without the logs, the servers are what there is to compare.
+            for &id in run.iter().filter(|_| !cx.shows_logs()) {
+                let server = cx.layout.server(id);
+                if cx.layout.ring.is_some() {
+                    server.grown(style.margin).draw(&mut drawing, "edge");
+                } else {
+                    let lane = cx.layout.lane(id);
+                    left = left.min(lane.center.x - lane.width / 2.0 + 1.0);
+                }
+            }
+            rows_box(cx.layout, left, first, first + run.len() - 1)
                 .grown(style.margin)
                 .draw(&mut drawing, "edge");
         }
@@ -89,9 +100,8 @@ pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
     parts
 }
 
-/// Returns the box around the names and the logs in the rows from `first` to `last`.
-fn rows_box(layout: &Layout, first: usize, last: usize) -> RoundedBox {
-    let left = layout.status_left - 0.5 * layout.font;
+/// Returns the box around the rows from `first` to `last`, which starts at `left`.
+fn rows_box(layout: &Layout, left: f64, first: usize, last: usize) -> RoundedBox {
     let right = layout.width - layout.margin - 1.0;
     let top = layout.row_y(first);
     let bottom = layout.row_y(last);
@@ -159,7 +169,7 @@ fn draw_arrow_label(
 fn clock_line(layout: &Layout) -> TextBox {
     let size = layout.small_font();
     let (y, right) = if layout.is_short() {
-        (size, layout.logs_left - 3.4 * size)
+        (layout.quorum_height + size, layout.logs_left - 3.4 * size)
     } else {
         (layout.height - 1.1 * size, layout.width - 14.0)
     };
@@ -199,7 +209,10 @@ pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
 
     let count = cx.pacer.failed_elections();
     let choices = match cx.pacer.labels().last() {
-        Some(shown) if !cx.layout.has_row_text() => vec![shown.label.sentence()],
+        Some(shown) if !cx.layout.has_row_text() => {
+            let sentence = shown.label.sentence();
+            vec![cx.layout.material.names.apply(&sentence), sentence]
+        }
         _ if count > 0 => vec![
             t!("drawing-failed-elections", count),
             t!("drawing-failed-elections-short", count),

@@ -11,14 +11,21 @@ use super::geometry::RoundedBox;
 use super::layout::TWO_LINE_HEIGHT;
 use super::text::{self, MIN_FONT, TextBox};
 use super::{classes, translate};
+use crate::describe::SHORT_KEY_CHARS;
+use crate::markup::shorten;
 use crate::markup::svg::{Drawing, Point, polyline};
 use crate::markup::term_colors::term_class;
+use crate::server_names::ServerNames;
 use crate::t;
 
 /// The paths of the marks for a leader's `matchIndex` (●) and `nextIndex` (▼).
 pub(super) const MATCH_MARK: &str = "M-4 0a4 4 0 0 1 8 0a4 4 0 0 1-8 0";
 pub(super) const NEXT_MARK: &str = "M-5-3H5L0 6z";
 
+/// The gap between two cells of a log, as a share of their pitch.
+pub(super) const CELL_GAP_SHARE: f64 = 0.1;
+/// The width that a cell adds to its text.
+pub(super) const TEXT_PADDING: f64 = 4.0;
 /// Width below which a truncated command would say nothing.
 const MIN_TRUNCATED_WIDTH: f64 = 32.0;
 const MIN_TEXT_HEIGHT: f64 = MIN_FONT - 1.0;
@@ -65,9 +72,20 @@ pub(super) struct CellStyle {
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) details: CellDetails,
+    /// The width of the widest command in ems, if the cells were widened for it. All commands then
+    /// have its font size.
+    pub(super) command_ems: Option<f64>,
+    /// Whether a term that stands alone is as large as possible.
+    pub(super) has_large_terms: bool,
 }
 
 impl CellStyle {
+    /// Returns the text of a cell with the servers' `names`, if they fit.
+    pub(super) fn named(self, names: &ServerNames, text: &str) -> String {
+        let line = TextBox::centered(Point::default(), MIN_FONT, self.width - TEXT_PADDING);
+        names.apply_if(text, &|named| line.fits(named))
+    }
+
     pub(super) fn area(self, at: Point) -> RoundedBox {
         RoundedBox::new(
             at,
@@ -107,11 +125,21 @@ impl CellStyle {
         }
 
         let line = |dy: f64, size| {
-            TextBox::centered(at.offset(0.0, dy * self.height), size, self.width - 4.0)
+            TextBox::centered(
+                at.offset(0.0, dy * self.height),
+                size,
+                self.width - TEXT_PADDING,
+            )
         };
+        let max_size = self
+            .command_ems
+            .map_or(f64::MAX, |ems| (self.width - TEXT_PADDING) / ems);
         let size = (0.33 * self.height).min(0.28 * self.width);
         let is_legible = self.width >= MIN_TRUNCATED_WIDTH || line(0.0, size).fits(&cell.text);
-        let has_command = !cell.text.is_empty() && is_legible;
+        // Among large terms, the shape of a no-op says enough.
+        let is_left_out =
+            cell.is_noop && self.has_large_terms && self.details == CellDetails::TermAndCommand;
+        let has_command = !cell.text.is_empty() && is_legible && !is_left_out;
         let has_term = self.details != CellDetails::Command;
         let term = cell.term.to_string();
 
@@ -125,10 +153,16 @@ impl CellStyle {
                 &term
             };
             upper.draw(drawing, &class("cell-n"), heading);
-            line(0.19, size).draw(drawing, &class("cell-n command"), &cell.text);
+            let lower = line(0.19, size.min(max_size));
+            draw_command(drawing, lower, &class("cell-n command"), &cell.text);
         } else if has_command && self.details != CellDetails::TermAndCommand {
-            let size = (0.58 * self.height).min(0.31 * self.width);
-            line(0.0, size).draw(drawing, &class("cell-n"), &cell.text);
+            let size = (0.58 * self.height).min(0.31 * self.width).min(max_size);
+            draw_command(drawing, line(0.0, size), &class("cell-n"), &cell.text);
+        } else if has_term && self.has_large_terms {
+            let size = (0.7 * self.height).min(0.76 * self.width);
+            line(0.0, size)
+                .shrunk_to_fit(&term)
+                .draw(drawing, &class("cell-n"), &term);
         } else if has_term {
             let size = (0.44 * self.height).min(0.48 * self.width);
             line(0.0, size).draw(drawing, &class("cell-n"), &term);
@@ -221,5 +255,18 @@ impl CellStyle {
             let line = TextBox::centered(area.center, 0.32 * self.height, area.width - 6.0);
             line.draw_first(drawing, "cell-n snapshot", &choices);
         }
+    }
+}
+
+/// Draws a command whole if a smaller font allows it. Otherwise the key gives way first, because
+/// the value tells two writes apart.
+fn draw_command(drawing: &mut Drawing, line: TextBox, class: &str, text: &str) {
+    let smaller = line.shrunk_to_fit(text);
+    match text.split_once('=') {
+        Some((key, value)) if !smaller.fits(text) => {
+            let short = [&shorten(key, SHORT_KEY_CHARS), "=", value].concat();
+            smaller.draw(drawing, class, &short);
+        }
+        _ => smaller.draw(drawing, class, text),
     }
 }

@@ -108,6 +108,8 @@ fn cell_style() -> CellStyle {
         width: 40.0,
         height: 31.0,
         details: CellDetails::CommandAndTerm,
+        command_ems: None,
+        has_large_terms: false,
     }
 }
 

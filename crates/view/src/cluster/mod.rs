@@ -18,10 +18,11 @@
 //! says what a participant has just decided or learned. A *plate* is the box behind a few words.
 //!
 //! - `geometry`, `text`: boxes, routes, and text that fits.
+//! - `material`: what a scenario needs room for.
 //! - `seating`, `layout`, `window`, `flight`: the order of the servers, their positions, the
 //!   visible indexes, and the way of each message.
-//! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `annotations`:
-//!   the drawn elements.
+//! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `quorum`,
+//!   `annotations`: the drawn elements.
 //! - `painter`, `context`: assembly, caching and hit testing.
 //! - `cluster.css`: the color palette and the styles of all drawn elements.
 //! - `legend`: the key to the shapes.
@@ -39,8 +40,10 @@ mod layout;
 pub mod legend;
 mod links;
 mod logs;
+mod material;
 mod message;
 mod painter;
+mod quorum;
 mod seating;
 mod server;
 mod status;
@@ -49,7 +52,7 @@ mod timers;
 mod window;
 
 pub use layout::Viewport;
-pub use painter::Painter;
+pub use painter::{Arrangement, Painter};
 use raftworks_sim::{ServerId, Time};
 pub use window::LogScroll;
 

@@ -255,6 +255,7 @@ fn server_class(cx: &Context<'_>, host: &Host, status: &Status) -> String {
 fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
     // In a ring, neighbors would cover each other's labels.
     let has_room = cx.layout.ring.is_none() || cx.options.selection == Selection::Server(id);
+    let has_room = has_room && !is_name_needless(cx.layout, id);
     let labels = &cx.world.scenario().server_labels;
     let label = labels.iter().rfind(|(server, _)| has_room && *server == id);
 
@@ -262,6 +263,16 @@ fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
         status.joint.map_or("", |joint| joint.tag),
         label.map_or("", |(_, text)| text),
     ])
+}
+
+/// Returns whether a tag would only crowd the picture, because the server's lane has its name.
+fn is_name_needless(layout: &Layout, id: ServerId) -> bool {
+    let Some(name) = layout.material.names.get(id) else {
+        return false;
+    };
+    let is_crowded = layout.radius < MIN_RADIUS_FOR_DISPLACED_TERM
+        || text::width(name, MIN_FONT) > layout.status_left / 2.0;
+    layout.is_column() || (layout.ring.is_none() && is_crowded)
 }
 
 /// Returns the path of a regular hexagon around the origin, with a corner at the top.

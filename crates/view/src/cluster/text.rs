@@ -12,7 +12,7 @@ pub(super) const MIN_FONT: f64 = 11.0;
 /// The factor by which the widest common font exceeds the estimate.
 const WIDEST_FONT: f64 = 1.25;
 /// The factor by which text is condensed at most, before it is truncated instead.
-const MAX_CONDENSING: f64 = 1.18;
+pub(super) const MAX_CONDENSING: f64 = 1.18;
 /// Distance from the middle of a line to its baseline, relative to the font size.
 const BASELINE: f64 = 0.36;
 /// More characters than fit on any line of the picture.
@@ -22,7 +22,7 @@ const MAX_CHARS: usize = 80;
 pub(super) fn width(text: &str, size: f64) -> f64 {
     let advance = |letter| match letter {
         'i' | 'j' | 'l' | 'I' | ' ' | ':' | ',' | '.' | '’' | '\'' => 0.26,
-        'f' | 'r' | 't' | '-' => 0.38,
+        'f' | 'r' | 't' | '-' | '(' | ')' => 0.38,
         '1' => 0.48,
         'm' | 'w' | '%' | '…' => 0.86,
         'M' | 'W' | '@' | '\u{2000}'.. => 1.0,
@@ -59,6 +59,19 @@ impl TextBox {
     /// Returns whether `text` can be drawn in full.
     pub(super) fn fits(self, text: &str) -> bool {
         width(text, self.size) <= self.max_width * MAX_CONDENSING
+    }
+
+    /// Returns a line with a smaller font, if `text` needs one.
+    pub(super) fn shrunk_to_fit(self, text: &str) -> TextBox {
+        if self.fits(text) {
+            return self;
+        }
+        TextBox::new(
+            self.anchor,
+            self.at,
+            self.max_width / width(text, 1.0),
+            self.max_width,
+        )
     }
 
     /// Draws as much of `text` as fits.

@@ -6,13 +6,20 @@
 use raftworks_scenario::Details;
 use raftworks_sim::{Host, Index, Payload};
 
+use super::cells::{CELL_GAP_SHARE, TEXT_PADDING};
 use super::context::Context;
+use super::text::{MAX_CONDENSING, MIN_FONT};
 
 /// The least distance between two columns whose cells show a digit, a short write such as `x=1`, or
 /// any command.
 const MIN_TERM_PITCH: f64 = 13.5;
 const MIN_WRITE_PITCH: f64 = 25.0;
 const MIN_COMMAND_PITCH: f64 = 46.0;
+/// The number of columns for which the font of long writes shrinks.
+const WANTED_COLUMNS: u64 = 4;
+/// The fewest columns on a phone, and elsewhere. A write that needs wider ones is shortened.
+const MIN_NARROW_COLUMNS: u64 = 3;
+const MIN_COLUMNS: u64 = 2;
 
 /// A request to move the window on the logs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,6 +46,8 @@ pub(super) struct LogWindow {
     pub(super) has_indexes: bool,
     /// Whether the user has moved the window.
     pub(super) is_pinned: bool,
+    /// The number of columns on the screen whose pinned window this one copies, or else 0.
+    pub(super) copied_columns: u64,
 }
 
 impl LogWindow {
@@ -47,7 +56,8 @@ impl LogWindow {
 
         // These two come first, because `first_at_end_of` and `reveal` depend on them.
         self.has_indexes = cx.shows(Details::INDEXES);
-        self.columns = column_count(cx);
+        let copied = self.copied_columns.min(fitting(cx, MIN_WRITE_PITCH));
+        self.columns = usual_column_count(cx).max(copied).min(max_column_count(cx));
 
         self.max_first = cx
             .world
@@ -132,9 +142,31 @@ impl LogWindow {
     }
 }
 
+/// Returns the number of columns that fit if they are `pitch` apart.
+fn fitting(cx: &Context<'_>, pitch: f64) -> u64 {
+    ((cx.layout.logs_width() / pitch) as u64).max(1)
+}
+
+/// Returns the most columns whose cells show the scenario's writes whole.
+fn max_column_count(cx: &Context<'_>) -> u64 {
+    let Some(ems) = cx.layout.material.long_write_ems else {
+        return u64::MAX;
+    };
+    let with_font = |size: f64| fitting(cx, (ems * size + TEXT_PADDING) / (1.0 - CELL_GAP_SHARE));
+    let least = if cx.layout.is_narrow() {
+        MIN_NARROW_COLUMNS
+    } else {
+        MIN_COLUMNS
+    };
+    with_font(cx.layout.small_font())
+        .max(with_font(MIN_FONT).min(WANTED_COLUMNS))
+        .max(with_font(MIN_FONT / MAX_CONDENSING).min(MIN_NARROW_COLUMNS))
+        .max(least)
+}
+
 /// Returns the number of columns. Cells get narrower once, when the logs outgrow the window.
-fn column_count(cx: &Context<'_>) -> u64 {
-    let fitting = |pitch: f64| ((cx.layout.logs_width() / pitch) as u64).max(1);
+fn usual_column_count(cx: &Context<'_>) -> u64 {
+    let fitting = |pitch: f64| fitting(cx, pitch);
     if cx.layout.ring.is_some() {
         return fitting(1.2 * MIN_WRITE_PITCH);
     }

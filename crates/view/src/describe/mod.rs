@@ -43,7 +43,7 @@ pub use events::{
 pub(crate) use names::request;
 pub use names::{
     NO_VALUE, axis_time, client_in, client_lane, command, configuration, delivery_name,
-    is_steady_load, lane, message, message_name, outcome, payload, read_mode, read_of,
+    is_steady_load, lane, message, message_name, named_lane, outcome, payload, read_mode, read_of,
     response_name, role_name, value_or_nothing,
 };
 pub(crate) use outcomes::performed_action;
@@ -60,7 +60,7 @@ pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
     cell_text,
 };
-pub(crate) use words::{SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts};
+pub(crate) use words::{MAX_CELL_CHARS, SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts};
 
 /// The rate of a clock that does not drift.
 pub(crate) const STEADY_PERMILLE: u32 = 1_000;

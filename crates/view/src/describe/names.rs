@@ -10,6 +10,7 @@ use raftworks_sim::{
 use super::participants::address;
 use crate::i18n::decimal;
 use crate::markup::shorten;
+use crate::server_names::ServerNames;
 use crate::t;
 
 /// Maximum number of characters of a key or value to quote.
@@ -195,6 +196,14 @@ pub fn lane(run: &Run, lane: usize) -> String {
         None => format!("S{}", lane + 1),
         Some(client) => client_in(run.latest(), client as u32),
     }
+}
+
+/// Like [`lane`], with the author's name for a server that has one.
+pub fn named_lane(run: &Run, index: usize) -> String {
+    if index < run.server_lanes() {
+        return ServerNames::of(run.scenario()).name(ServerId(index as u64 + 1));
+    }
+    lane(run, index)
 }
 
 /// Returns whether `client` is the one that the Steady load button starts.

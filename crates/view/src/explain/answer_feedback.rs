@@ -5,6 +5,7 @@ use raftworks_scenario::{QuizQuestion, ScenarioWorld};
 use raftworks_sim::ServerId;
 
 use crate::markup::emphasis;
+use crate::server_names::ServerNames;
 use crate::t;
 use crate::timeline::join_sentences;
 
@@ -57,11 +58,12 @@ pub fn bet_outcome(world: &ScenarioWorld, bet: ServerId) -> Option<String> {
         t!("player-bet-answers", others = others.join(", "), last)
     };
 
+    let names = ServerNames::of(world.scenario());
     if caption.winners.contains(&bet) {
-        return Some(t!("player-bet-won", answer));
+        return Some(names.apply(&t!("player-bet-won", answer)));
     }
 
-    let mut outcome = t!("player-bet-lost", bet, answer);
+    let mut outcome = names.apply(&t!("player-bet-lost", bet, answer));
     if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
         outcome.push(' ');
         outcome.push_str(&emphasis::plain(explanation));

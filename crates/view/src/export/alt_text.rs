@@ -3,6 +3,7 @@
 use super::Snapshot;
 use crate::explain::status::{cluster_status, observed_status};
 use crate::sequence::viewport::ViewWindow;
+use crate::server_names::ServerNames;
 use crate::timeline::{Position, join_sentences};
 use crate::{i18n, t};
 
@@ -52,11 +53,11 @@ fn timed_state(snapshot: &Snapshot) -> String {
 /// Returns the status at the playhead: who leads, and what is broken.
 fn state(snapshot: &Snapshot) -> String {
     let world = snapshot.run.world();
-    if snapshot.is_external {
-        let (headline, details) = observed_status(world);
-        return join_sentences(&[&headline, &details]);
-    }
-
-    let status = cluster_status(world);
-    join_sentences(&[&status.headline, &status.reason])
+    let (headline, details) = if snapshot.is_external {
+        observed_status(world)
+    } else {
+        let status = cluster_status(world);
+        (status.headline, status.reason)
+    };
+    ServerNames::of(world.scenario()).apply(&join_sentences(&[&headline, &details]))
 }

@@ -12,6 +12,8 @@ use crate::timeline::Position;
 pub const GIF_MAX_MS: f64 = 30_000.0;
 /// The longest animated SVG that the playground saves, in milliseconds.
 pub const SVG_MAX_MS: f64 = 180_000.0;
+/// The speeds at which an animation can play, slowest first.
+pub const SPEEDS: [u8; 3] = [1, 2, 4];
 /// The share of the limit at which an end is long enough to stop the search.
 const FULL_ENOUGH: f64 = 0.95;
 
@@ -22,31 +24,41 @@ pub struct Cut {
     pub from: Position,
     /// Whether the range is only the end of the one that was asked for.
     pub is_shortened: bool,
+    /// The factor by which it plays faster than in the playground at 1×.
+    pub speed: u8,
+    /// The length at 1×.
     length: Length,
 }
 
 impl Cut {
     /// Returns the duration of one loop, in milliseconds.
     pub fn duration_ms(&self) -> f64 {
-        self.length.duration_ms
+        self.length.duration_ms / f64::from(self.speed)
     }
 }
 
 impl Snapshot {
-    /// Returns the range from `start` to the playhead if it plays within `max_ms`, and otherwise
-    /// the end of it that does. Returns `None` if the last caption alone takes longer.
+    /// Returns the range from `start` to the playhead if it plays within `limit_ms`, and otherwise
+    /// the end of it that does. Returns `None` if the last caption alone takes longer. Without a
+    /// `speed`, it has the slowest one at which the whole range fits, or else the fastest.
     ///
     /// Awaits `pause` after every step, so that a browser stays responsive.
     pub async fn fit(
         &self,
         start: Position,
-        max_ms: f64,
+        limit_ms: f64,
+        speed: Option<u8>,
         pause: &mut impl AsyncFnMut(),
     ) -> Option<Cut> {
+        let [.., fastest] = SPEEDS;
+        let max_speed = speed.unwrap_or(fastest);
+        let max_ms = limit_ms * f64::from(max_speed);
         if let Some(length) = self.excerpt(start).measure(max_ms, pause).await {
+            let fits = |speed: &u8| length.duration_ms <= limit_ms * f64::from(*speed);
             return Some(Cut {
                 from: start,
                 is_shortened: false,
+                speed: speed.or(SPEEDS.into_iter().find(fits)).unwrap_or(fastest),
                 length,
             });
         }
@@ -71,6 +83,7 @@ impl Snapshot {
             best = Some(Cut {
                 from,
                 is_shortened: true,
+                speed: max_speed,
                 length,
             });
         }
@@ -79,7 +92,9 @@ impl Snapshot {
 
     /// Records `cut`, and awaits `pause` after every step.
     pub async fn record(&self, cut: &Cut, pause: &mut impl AsyncFnMut()) -> Footage {
-        self.excerpt(cut.from).record(&cut.length, pause).await
+        self.excerpt(cut.from)
+            .record(&cut.length, cut.speed.into(), pause)
+            .await
     }
 
     /// Returns the `footage` of `cut` as an animated SVG.

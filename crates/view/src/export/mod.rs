@@ -14,17 +14,19 @@ mod starts;
 #[cfg(test)]
 mod tests;
 
-pub use animation::{Cut, GIF_MAX_MS, SVG_MAX_MS};
+pub use animation::{Cut, GIF_MAX_MS, SPEEDS, SVG_MAX_MS};
 use raftworks_scenario::Run;
 pub use starts::{Start, Starts};
 
 use crate::cluster::animated_svg::{Document, FinalFrame, draw_caption, record_still};
-use crate::cluster::{DisplayOptions, Viewport, translate};
+use crate::cluster::{Arrangement, DisplayOptions, Viewport, translate};
 use crate::explain::counterexample::Counterexample;
 use crate::markup::svg::Point;
 use crate::markup::{emphasis, shorten};
-use crate::sequence::image::{self, LANE_NAMES_WIDTH, TOP_MARGIN};
+use crate::selection::Selection;
+use crate::sequence::image::{self, TOP_MARGIN, lane_names_width};
 use crate::sequence::{Framing, Plot};
+use crate::server_names::ServerNames;
 use crate::timeline::{Pacer, Position, join_sentences};
 
 /// The least width of a picture, in CSS pixels. A slide scales it up, so that a small width makes
@@ -66,6 +68,10 @@ pub struct Screen<'a> {
     pub run: &'a Run,
     /// The messages and labels at the playhead.
     pub pacer: &'a Pacer,
+    /// The selected element.
+    pub selection: Selection,
+    /// The order of the lanes and the scroll position of the logs.
+    pub arrangement: &'a Arrangement,
     /// The explanation of the run's failure, if it is shown.
     pub counterexample: Option<&'a Counterexample>,
     /// Whether the servers run another implementation, as in a recording. The scenario's captions
@@ -79,13 +85,17 @@ impl Snapshot {
     /// Copies the state of `screen`.
     pub fn new(screen: Screen<'_>) -> Snapshot {
         let run = screen.run;
-        let mut frame = FinalFrame::default();
+        let mut frame = FinalFrame {
+            arrangement: screen.arrangement.clone(),
+            ..FinalFrame::default()
+        };
         if !screen.is_external {
             frame.caption = run.world().caption().map(emphasis::plain_caption);
         }
         if let Some(counterexample) = screen.counterexample {
-            add_failure(&mut frame, counterexample, run.moment());
+            add_failure(&mut frame, counterexample, run);
         }
+        frame.marks.selection = screen.selection;
 
         Snapshot {
             run: run.fork(),
@@ -109,8 +119,9 @@ impl Snapshot {
     pub fn sequence(&self, framing: Framing) -> Option<Picture> {
         // A narrower picture would have room for fewer words than the screen.
         let lanes = self.run.server_lanes() + self.run.world().clients().len();
+        let names_width = lane_names_width(&self.run);
         let (width, height) = slide_size(
-            framing.width + LANE_NAMES_WIDTH,
+            framing.width + names_width,
             lanes as f64 * HEIGHT_PER_LANE + HEIGHT_AROUND_LANES,
         );
 
@@ -124,11 +135,11 @@ impl Snapshot {
             Some(caption) => draw_caption(caption, viewport),
         };
 
-        let area = (width - LANE_NAMES_WIDTH, bottom - TOP_MARGIN);
+        let area = (width - names_width, bottom - TOP_MARGIN);
         let mut plot = Plot::new(&self.run, framing.window, area)?;
         plot.unfolds_heartbeats = framing.unfolds_heartbeats;
         let corner = translate(Point {
-            x: LANE_NAMES_WIDTH,
+            x: names_width,
             y: TOP_MARGIN,
         });
         let diagram = image::markup(&plot, self.pacer.now());
@@ -173,8 +184,9 @@ impl Snapshot {
     }
 }
 
-/// Adds the marks and the sentence of the counterexample's step at `moment`, if there is one.
-fn add_failure(frame: &mut FinalFrame, counterexample: &Counterexample, moment: u64) {
+/// Adds the marks and the sentence of the counterexample's step at the playhead, if there is one.
+fn add_failure(frame: &mut FinalFrame, counterexample: &Counterexample, run: &Run) {
+    let moment = run.moment();
     if let Some(highlights) = counterexample.highlights_at(moment) {
         frame.marks = DisplayOptions {
             violation_labels: highlights.servers.clone(),
@@ -192,6 +204,7 @@ fn add_failure(frame: &mut FinalFrame, counterexample: &Counterexample, moment: 
     } else {
         join_sentences(&[&step.sentence, step.objection.as_deref().unwrap_or("")])
     };
+    let text = ServerNames::of(run.scenario()).apply(&text);
     frame.caption = Some(shorten(&text, MAX_FAILURE_CHARS));
 }
 

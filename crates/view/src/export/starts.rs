@@ -1,12 +1,13 @@
 //! Lists the positions at which the user can start an animation.
 
-use raftworks_scenario::{MarkKind, Run, RunAction, RunMark};
+use raftworks_scenario::{MarkKind, Run, RunAction, RunMark, Schedule};
 use raftworks_sim::{Action, Time};
 
 use super::Snapshot;
 use crate::app::document::Work;
 use crate::app::history::actions_label;
 use crate::markup::{emphasis, shorten};
+use crate::server_names::ServerNames;
 use crate::timeline::steps::Steps;
 use crate::timeline::{Clip, Position};
 use crate::{describe, i18n, t};
@@ -50,6 +51,8 @@ pub struct Starts {
 enum Landmark<'a> {
     RunStart,
     Command(&'a [RunAction]),
+    /// An action of the user that is a line of the scenario, as in a saved file.
+    Saved(&'a Action),
     Caption,
     Mark(&'a RunMark),
 }
@@ -66,7 +69,12 @@ impl Snapshot {
 
         let default = landmarks
             .iter()
-            .position(|(_, landmark)| matches!(landmark, Landmark::Command(_) | Landmark::Caption))
+            .position(|(_, landmark)| {
+                matches!(
+                    landmark,
+                    Landmark::Command(_) | Landmark::Saved(_) | Landmark::Caption
+                )
+            })
             .unwrap_or(0);
         let first_recent = landmarks.len().saturating_sub(MAX_RECENT);
 
@@ -95,6 +103,19 @@ impl Snapshot {
             let position = after_events(first.number, first.time);
             landmarks.push((position, Landmark::Command(command)));
             actions = &actions[command.len()..];
+        }
+
+        for step in &self.run.scenario().steps {
+            if let (Schedule::Saved { time, event }, Some(action)) =
+                (&step.when, step.directive.action())
+                && *action != Action::TakeOver
+                && self
+                    .run
+                    .event_at(*event)
+                    .is_some_and(|found| found.time == *time)
+            {
+                landmarks.push((after_events(*event, *time), Landmark::Saved(action)));
+            }
         }
 
         if !self.is_external {
@@ -132,6 +153,7 @@ impl Landmark<'_> {
                 let actions: Vec<Action> = command.iter().map(|done| done.action.clone()).collect();
                 actions_label(&actions)
             }
+            Landmark::Saved(action) => actions_label(std::slice::from_ref(action)),
             Landmark::Caption => {
                 let mut run = run.fork();
                 position.seek(&mut run);
@@ -146,6 +168,10 @@ impl Landmark<'_> {
             Landmark::Mark(mark) => run
                 .event_at(mark.number)
                 .map_or_default(|event| describe::event_sentence(&event).text),
+        };
+        let event = match self {
+            Landmark::Caption => event,
+            _ => ServerNames::of(run.scenario()).apply(&event),
         };
         t!(
             "export-start",

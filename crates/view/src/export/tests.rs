@@ -19,6 +19,8 @@ fn snapshot_with(run: &Run, counterexample: Option<&Counterexample>) -> Snapshot
     Snapshot::new(Screen {
         run,
         pacer: &Pacer::at(run, run.world().now()),
+        selection: Selection::Nothing,
+        arrangement: &Arrangement::default(),
         counterexample,
         is_external: false,
         theme: "dark",
@@ -50,7 +52,7 @@ fn default_label(run: &Run) -> String {
 fn default_cut(run: &Run, max_ms: f64) -> Option<Cut> {
     let starts = starts(run);
     let start = starts.all[starts.default].position;
-    without_pauses(snapshot(run).fit(start, max_ms, &mut async || {}))
+    without_pauses(snapshot(run).fit(start, max_ms, Some(1), &mut async || {}))
 }
 
 /// Returns the text that a document draws, with a space between its elements.
@@ -303,7 +305,8 @@ fn a_failure_has_its_marks_and_its_sentence_in_both_kinds_of_picture() {
     run.seek(counterexample.failed_at() + 1);
 
     let snapshot = snapshot_with(&run, Some(&counterexample));
-    let cut = without_pauses(snapshot.fit(Position::default(), GIF_MAX_MS, &mut async || {}));
+    let cut =
+        without_pauses(snapshot.fit(Position::default(), GIF_MAX_MS, Some(1), &mut async || {}));
     let footage = without_pauses(snapshot.record(&cut.unwrap(), &mut async || {}));
     let is_marked = |svg: &str| {
         svg.contains("status-line is-wrong") && drawn_text(svg).contains(&counterexample.headline)
@@ -324,7 +327,8 @@ fn a_recording_shows_none_of_its_scenarios_captions() {
         frame: FinalFrame::default(),
         ..snapshot(&run)
     };
-    let cut = without_pauses(snapshot.fit(Position::default(), GIF_MAX_MS, &mut async || {}));
+    let cut =
+        without_pauses(snapshot.fit(Position::default(), GIF_MAX_MS, Some(1), &mut async || {}));
     let cut = cut.unwrap();
     let footage = without_pauses(snapshot.record(&cut, &mut async || {}));
     assert!(
@@ -333,4 +337,83 @@ fn a_recording_shows_none_of_its_scenarios_captions() {
             .svg
             .contains("another run")
     );
+}
+
+#[test]
+fn a_picture_has_the_selection_and_the_authors_names() {
+    let run = run_of(&format!("{ELECTED}server 1 label \"alpha\"\n"), 300_000);
+    let picture = Snapshot::new(Screen {
+        run: &run,
+        pacer: &Pacer::at(&run, run.world().now()),
+        selection: Selection::Server(raftworks_sim::ServerId(1)),
+        arrangement: &Arrangement::default(),
+        counterexample: None,
+        is_external: false,
+        theme: "light",
+    })
+    .cluster();
+    assert!(drawn_text(&picture.svg).contains("matchIndex 1 ▼ nextIndex 2"));
+    assert!(
+        picture.alt_text.contains("alpha is the leader"),
+        "{}",
+        picture.alt_text
+    );
+}
+
+#[test]
+fn an_animation_takes_the_slowest_speed_that_fits() {
+    let snapshot = snapshot(&after_crash(ELECTED, 1_500_000));
+    let fit = |limit_ms, speed| {
+        without_pauses(snapshot.fit(Position::default(), limit_ms, speed, &mut async || {}))
+            .unwrap()
+    };
+    let whole_ms = fit(SVG_MAX_MS, None).duration_ms();
+    for (share, speed, is_shortened) in [
+        (1.0, 1, false),
+        (0.9, 2, false),
+        (0.4, 4, false),
+        (0.2, 4, true),
+    ] {
+        let cut = fit(share * whole_ms, None);
+        assert_eq!((cut.speed, cut.is_shortened), (speed, is_shortened));
+        assert!(cut.duration_ms() <= share * whole_ms);
+    }
+
+    let cut = fit(SVG_MAX_MS, Some(2));
+    let footage = without_pauses(snapshot.record(&cut, &mut async || {}));
+    assert!((2.0 * footage.duration_ms() - whole_ms).abs() < 1.0);
+    let seconds = crate::i18n::decimal(footage.duration_ms() / 1_000.0, 2);
+    assert!(
+        snapshot
+            .animated_svg(&cut, &footage)
+            .svg
+            .contains(&format!("animation:{seconds}s"))
+    );
+}
+
+#[test]
+fn the_story_of_a_saved_file_starts_at_its_first_action() {
+    let played = after_crash(ELECTED, 900_000);
+    let number = played.actions()[0].number;
+    let file = format!("{ELECTED}at 500ms event {number} crash 1\nat 800ms say \"Gone.\"\n");
+    assert_eq!(
+        default_label(&run_of(&file, 900_000)),
+        default_label(&played)
+    );
+}
+
+#[test]
+fn a_caption_from_right_to_left_has_that_direction() {
+    let svg = |text: &str| {
+        snapshot(&run_of(&format!("at 0s say \"{text}\"\n"), 1_000))
+            .cluster()
+            .svg
+    };
+    assert_eq!(
+        svg("S1 تعطل. بدأ S2 انتخابات.")
+            .matches(r#"direction="rtl""#)
+            .count(),
+        2
+    );
+    assert!(!svg("S1 is down.").contains("direction="));
 }

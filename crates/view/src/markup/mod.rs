@@ -1,6 +1,7 @@
 //! Low-level helpers for writing SVG, HTML and plain text.
 //!
-//! - `emphasis`: bold terms in a scenario's text.
+//! - `direction`: text that reads from right to left.
+//! - `emphasis`: bold terms and code in a scenario's text.
 //! - `escape`: escaping of untrusted text.
 //! - `identifiers`: words that are not translated.
 //! - `line_breaks`: phrases that stay on one line.
@@ -9,6 +10,7 @@
 //! - `term_colors`: the CSS class for each term.
 //! - `wrap`: line breaking for SVG text.
 
+pub mod direction;
 pub mod emphasis;
 pub mod escape;
 pub mod identifiers;

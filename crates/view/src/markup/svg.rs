@@ -185,6 +185,22 @@ impl Drawing {
         self.end_text(at, size, anchor, &content.to_string());
     }
 
+    /// Adds a centered line of a paragraph, which has the given [`direction`](super::direction).
+    pub fn paragraph_line(
+        &mut self,
+        class: &str,
+        at: Point,
+        size: f64,
+        direction: Option<&str>,
+        content: &str,
+    ) {
+        self.begin("text", class);
+        if let Some(direction) = direction {
+            let _ = write!(self.markup, " direction=\"{direction}\"");
+        }
+        self.end_text(at, size, Anchor::Middle, content);
+    }
+
     /// Adds a line of text that is exactly `length` wide in any font, if a length is given.
     pub fn fitted_text(
         &mut self,

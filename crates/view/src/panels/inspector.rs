@@ -6,7 +6,8 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::notation::{DisplayMicros, Percent};
 use raftworks_sim::{
-    Body, Client, ClientId, Command, Entry, Host, InFlightMessage, Invocation, Packet, ServerId,
+    Body, Client, ClientId, Command, Entry, Host, InFlightMessage, Invocation, Packet, Round,
+    ServerId,
 };
 
 use crate::markup::shorten;
@@ -49,7 +50,12 @@ pub fn fields(world: &ScenarioWorld, selection: Selection) -> Vec<InspectorField
     let fields = match selection {
         Selection::Server(id) => world.host(id).map(server_fields),
         Selection::Link(a, b) => link_fields(world, a, b),
-        Selection::Message(id) => world.in_flight_message(id).map(message_fields),
+        Selection::Message(id) => world.in_flight_message(id).map(|message| {
+            let mut fields = message_fields(message);
+            let round = round_of_read(world, message);
+            fields.extend(round.map(|round| field(t!("inspector-round"), &round.0)));
+            fields
+        }),
         Selection::Client(id) => {
             let client = world.clients().get(id as usize);
             client.map(|client| client_fields(world, client))
@@ -179,6 +185,25 @@ fn all_results(client: &Client) -> Vec<InspectorField> {
     fields
 }
 
+/// Returns the heartbeat round of a message, if its leader waits for that round to confirm a read.
+fn round_of_read(world: &ScenarioWorld, in_flight: &InFlightMessage) -> Option<Round> {
+    let Packet::Raft(message) = &in_flight.packet else {
+        return None;
+    };
+    let (from, to) = in_flight.id.servers()?;
+    let (leader, round) = match message.body {
+        Body::AppendEntries { round, .. } => (from, round),
+        Body::AppendEntriesAccepted { round, .. } | Body::AppendEntriesRejected { round, .. } => {
+            (to, round)
+        }
+        _ => return None,
+    };
+
+    let node = world.host(leader)?.node();
+    let is_waiting = node.is_leader() && node.term() == message.term && node.pending_reads() > 0;
+    (is_waiting && round > node.confirmed_round()).then_some(round)
+}
+
 fn message_fields(in_flight: &InFlightMessage) -> Vec<InspectorField> {
     let mut fields = Vec::new();
     match &in_flight.packet {
@@ -233,25 +258,18 @@ fn push_body_fields(fields: &mut Vec<InspectorField>, body: &Body<Command>) {
             previous,
             entries,
             commit,
-            round,
+            ..
         } => {
             fields.push(field("prevLogIndex", &previous.index));
             fields.push(field("prevLogTerm", &previous.term));
             fields.push(field(t!("inspector-entries"), &entries_text(entries)));
             fields.push(field("leaderCommit", &commit));
-            fields.push(field(t!("inspector-round"), &round.0));
         }
-        Body::AppendEntriesAccepted { match_index, round } => {
+        Body::AppendEntriesAccepted { match_index, .. } => {
             fields.push(field(t!("inspector-success"), &t!("inspector-yes")));
             fields.push(field("matchIndex", &match_index));
-            fields.push(field(t!("inspector-round"), &round.0));
         }
-        Body::AppendEntriesRejected {
-            probed,
-            hint,
-            round,
-        } => {
-            fields.push(field(t!("inspector-round"), &round.0));
+        Body::AppendEntriesRejected { probed, hint, .. } => {
             fields.push(field(t!("inspector-success"), &t!("inspector-no")));
             fields.push(field(t!("inspector-probed"), &probed));
             let position = t!("inspector-of-term", index = hint.index, term = hint.term);
@@ -421,6 +439,19 @@ mod tests {
             ("On disk", "1"),
         ];
         assert_eq!(fields, expected.map(|(name, value)| field(name, value)));
+    }
+
+    #[test]
+    fn a_message_shows_its_round_only_while_a_read_waits_for_it() {
+        let text = "servers 3\nlatency 10ms\nat 1ms campaign 1\nat 500ms read x to 1\n";
+        let has_round = |time_ms: u64| {
+            let run = run_of(text, time_ms * 1_000);
+            let ids = run.world().in_flight_messages().map(|message| message.id);
+            let mut shown = ids.flat_map(|id| fields(run.world(), Selection::Message(id)));
+            shown.any(|field| field.name == t!("inspector-round"))
+        };
+        let times: Vec<u64> = (5..800).step_by(10).filter(|&ms| has_round(ms)).collect();
+        assert_eq!(times, [515, 525]);
     }
 
     #[test]

@@ -5,7 +5,7 @@ use raftworks_sim::Time;
 use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use super::viewport::{ViewWindow, axis_step};
 use crate::describe;
-use crate::markup::svg::Point;
+use crate::markup::svg::{Point, text_width};
 
 /// Height of the time axis above the lanes, in pixels.
 pub(crate) const AXIS_HEIGHT: f64 = 22.0;
@@ -14,6 +14,8 @@ const MIN_GRID_SPACING: f64 = 90.0;
 /// Offset of a time label from its grid line, and the y coordinate of its baseline, in pixels.
 const LABEL_INDENT: f64 = 3.0;
 const LABEL_BASELINE: f64 = 14.0;
+/// The font size of a time label, in pixels.
+const LABEL_FONT: f64 = 11.0;
 /// The y coordinate above which a badge would touch the time labels, in pixels.
 pub(super) const TIME_LABEL_BOTTOM: f64 = LABEL_BASELINE + 2.0;
 const KNOB_RADIUS: f64 = 4.0;
@@ -32,7 +34,9 @@ pub(crate) fn draw_axis(list: &mut DisplayList, window: ViewWindow) {
         let x = window.x_of(position as u64, list.width);
         list.vertical_line(GRID, x, AXIS_HEIGHT..list.height);
         let text = describe::axis_time(position as u64, step as u64);
-        list.label(Paint::Muted, x + LABEL_INDENT, LABEL_BASELINE, text);
+        if x + LABEL_INDENT + text_width(&text, LABEL_FONT) <= list.width {
+            list.label(Paint::Muted, x + LABEL_INDENT, LABEL_BASELINE, text);
+        }
         position += step;
     }
 }

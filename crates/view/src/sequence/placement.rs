@@ -6,6 +6,7 @@ use super::axis::{AXIS_HEIGHT, TIME_LABEL_BOTTOM};
 use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use crate::describe::Tone;
 use crate::markup::svg::Point;
+use crate::server_names::ServerNames;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
 const LANE_CLEARANCE: f64 = 15.0;
@@ -89,12 +90,19 @@ fn draw_pill(list: &mut DisplayList, style: ShapeStyle, bounds: Rect, inset: f64
 }
 
 /// The rectangles that labels and symbols occupy so far.
-#[derive(Default)]
 pub(super) struct LabelPlacer {
     taken: Vec<Rect>,
+    names: ServerNames,
 }
 
 impl LabelPlacer {
+    pub(super) fn new(names: ServerNames) -> LabelPlacer {
+        LabelPlacer {
+            taken: Vec::new(),
+            names,
+        }
+    }
+
     /// Keeps later labels off a symbol that extends `reach` pixels from its `center`.
     pub(super) fn keep_clear(&mut self, center: Point, reach: f64) {
         self.taken.push(Rect {
@@ -106,8 +114,26 @@ impl LabelPlacer {
     }
 
     /// Draws `text` at the first of `positions` that is free, and returns that position. Draws
-    /// nothing if they are all taken, out of view or on the time axis.
+    /// nothing if they are all taken, out of view or on the time axis. The servers have their names
+    /// if there is room for them.
     pub(super) fn place(
+        &mut self,
+        list: &mut DisplayList,
+        text: &str,
+        badge: Badge,
+        positions: &[Point],
+    ) -> Option<Point> {
+        let named = self.names.apply(text);
+        if named != text
+            && badge_width(&named) <= list.width
+            && let Some(position) = self.place_verbatim(list, &named, badge, positions)
+        {
+            return Some(position);
+        }
+        self.place_verbatim(list, text, badge, positions)
+    }
+
+    fn place_verbatim(
         &mut self,
         list: &mut DisplayList,
         text: &str,
@@ -146,7 +172,8 @@ pub(super) fn badge_width(text: &str) -> f64 {
     let ems = text.chars().map(|letter| match letter {
         ' ' | 'i' | 'j' | 'l' | 'I' | ':' | ',' | '’' => 0.27,
         'f' | 'r' | 't' | '1' => 0.4,
-        'm' | 'w' | '…' => 0.88,
+        'm' | 'w' | 'M' | 'W' | '…' => 0.88,
+        '\u{2E80}'.. => 1.0,
         _ => 0.61,
     });
     (ems.sum::<f64>() * FONT_SIZE + PADDING).max(HEIGHT)

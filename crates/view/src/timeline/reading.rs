@@ -9,6 +9,9 @@ const WORD_MS: f64 = 250.0;
 /// Reading time of a Chinese or Japanese character. These languages have no spaces between words.
 const CHARACTER_MS: f64 = 150.0;
 
+/// The words whose period ends no sentence, although a capital or a number may follow it.
+const ABBREVIATIONS: &str = "vs e.g i.e cf viz fig sec ch approx al dr prof st z.b";
+
 /// Splits `text` into its first sentence and the remainder.
 pub fn split_first_sentence(text: &str) -> (&str, &str) {
     for (offset, mark) in text.char_indices() {
@@ -27,13 +30,27 @@ pub fn split_first_sentence(text: &str) -> (&str, &str) {
             return (&text[..after], rest.trim_start());
         }
 
-        // The periods in "1.5 s" and "e.g. this" end no sentence.
-        let next = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
-        if matches!(mark, '.' | '?' | '!') && next.is_some_and(|letter| !letter.is_lowercase()) {
+        let is_end = match mark {
+            '.' => !ends_with_abbreviation(&text[..offset]),
+            _ => matches!(mark, '?' | '!' | '؟'),
+        };
+        if is_end && rest.strip_prefix(' ').is_some_and(can_start_sentence) {
             return (&text[..after], rest.trim_start());
         }
     }
     (text, "")
+}
+
+fn ends_with_abbreviation(text: &str) -> bool {
+    let word = text.rsplit([' ', '(']).next().unwrap_or_default();
+    let is_word = |abbreviation: &str| word.eq_ignore_ascii_case(abbreviation);
+    ABBREVIATIONS.split(' ').any(is_word)
+}
+
+/// Returns whether `text` starts with no lowercase word, other than a name such as `infra0`.
+fn can_start_sentence(text: &str) -> bool {
+    let word = text.split(' ').next().unwrap_or_default();
+    !text.is_empty() && (!word.starts_with(char::is_lowercase) || word.contains(char::is_numeric))
 }
 
 /// Joins texts for speech. Each ends in a punctuation mark, so that the voice pauses after it.
@@ -68,6 +85,21 @@ pub fn reading_ms(text: &str) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_abbreviation_ends_no_sentence_and_a_name_can_start_one() {
+        for (first, rest) in [
+            ("Raft vs. Paxos: which one is simpler?", "Guess."),
+            ("See Fig. 7 (cf. S2).", ""),
+            ("The quorum is 2.", "infra3 is down."),
+            ("من يقود؟", "لا أحد."),
+        ] {
+            assert_eq!(
+                split_first_sentence(format!("{first} {rest}").trim()),
+                (first, rest)
+            );
+        }
+    }
 
     #[test]
     fn joined_texts_each_end_in_one_punctuation_mark() {

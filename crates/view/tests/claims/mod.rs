@@ -25,6 +25,7 @@ mod fork;
 mod health_check;
 mod history;
 mod journal;
+mod names;
 mod panels;
 mod reports;
 mod requests;

@@ -20,7 +20,7 @@ use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 use crate::tabs::counterexample::use_failure;
-use crate::tabs::lazy::{Failures, Labs, Panels, use_dialogs, use_lazy};
+use crate::tabs::lazy::{Failures, Labs, Panels, Sequence, use_dialogs, use_lazy};
 use crate::tabs::lazy_build;
 
 /// Layout of the full playground.
@@ -43,6 +43,8 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     );
     let is_challenge = kind == LayoutKind::Challenge;
     let is_recording = player.shows_recording();
+    // A caption that is added or undone changes the layout of a presentation.
+    use_player(player, |player, _, _| player.has_own_captions());
 
     let failures = use_failures_module(ui, is_recording, is_challenge);
     let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
@@ -50,10 +52,9 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let dialogs = use_dialogs(ui, state.dialog.is_some() || dropped.is_some());
 
     let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
-    // The sequence diagram is downloaded with the panels.
-    let shows_sequence = state.main_view == MainView::Sequence;
+    let sequence = use_lazy::<Sequence>(ui, state.main_view == MainView::Sequence);
     let shows_saved_runs = use_shows_saved_runs(ui);
-    let panels = use_lazy::<Panels>(ui, shows_panels || shows_sequence || shows_saved_runs);
+    let panels = use_lazy::<Panels>(ui, shows_panels || shows_saved_runs);
     use_saving(ui, panels);
     let ui = &UiContext {
         saved_runs: panels.map_or_else(Html::default, |panels| (panels.saved_runs)(ui)),
@@ -66,6 +67,8 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         "player",
         if is_recording {
             "recording"
+        } else if ui.presents_lesson() {
+            Tab::Learn.key()
         } else {
             state.tab.key()
         },
@@ -87,6 +90,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         kind,
         is_introduction,
         panels,
+        sequence,
         failures,
         failure,
     };

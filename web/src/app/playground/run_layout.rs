@@ -13,8 +13,9 @@ use crate::player::{LivePart, Player};
 use crate::recording::Part;
 use crate::tabs::challenge;
 use crate::tabs::counterexample::FailureDisplay;
-use crate::tabs::lazy::{Failures, Panels, recording_panels};
+use crate::tabs::lazy::{Failures, Panels, Sequence, recording_panels};
 use crate::tabs::learn::Learn;
+use crate::tabs::lesson::Lesson;
 
 /// A column of text, the picture, and the controls below it.
 pub(super) struct RunLayout<'a> {
@@ -24,6 +25,7 @@ pub(super) struct RunLayout<'a> {
     pub(super) is_introduction: bool,
     /// Lazily loaded code, or `None` until it has been downloaded.
     pub(super) panels: Option<Panels>,
+    pub(super) sequence: Option<Sequence>,
     /// The lazily loaded code that explains failed runs and renders recordings.
     pub(super) failures: Option<Failures>,
     /// The counterexample of the current run, with its highlights and timeline markers.
@@ -33,8 +35,7 @@ pub(super) struct RunLayout<'a> {
 impl RunLayout<'_> {
     pub(super) fn render(&self) -> Html {
         // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
-        let is_explore = self.ui.state.tab == Tab::Explore && !self.ui.player.shows_recording();
-        let is_picture_first = is_explore || self.kind == LayoutKind::Challenge;
+        let is_picture_first = self.ui.is_sandbox() || self.kind == LayoutKind::Challenge;
         html! {
             <>
                 if is_picture_first {
@@ -55,8 +56,8 @@ impl RunLayout<'_> {
 
     fn picture(&self) -> Html {
         let ui = self.ui;
-        let view = match (ui.state.main_view, self.panels) {
-            (MainView::Sequence, Some(panels)) => (panels.sequence_view)(ui),
+        let view = match (ui.state.main_view, self.sequence) {
+            (MainView::Sequence, Some(sequence)) => (sequence.render)(ui),
             // The cluster view also stands in for the sequence diagram while that downloads.
             (MainView::Cluster, _) | (MainView::Sequence, None) => {
                 html! { <ClusterPane ui={ui.clone()} highlights={self.failure.highlights.clone()} /> }
@@ -82,6 +83,8 @@ impl RunLayout<'_> {
                 { ui.live_part(LivePart::Caption(replacement)) }
             } else if is_course {
                 <Learn ..ui.clone() />
+            } else if ui.presents_lesson() {
+                <Lesson ui={ui.clone()} {replacement} />
             } else if ui.state.tab == Tab::BreakIt {
                 { self.failures.map(|failures| (failures.break_it)(ui, self.failure.counterexample.clone())) }
             } else {

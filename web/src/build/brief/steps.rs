@@ -19,6 +19,10 @@ pub(super) fn render(
     let current = frame.moment.and_then(|moment| explanation.step_at(moment));
     let folded = folded_count(result, explanation, current);
 
+    // A phone shows the text of only one step.
+    let last = explanation.steps.len().saturating_sub(1);
+    let open = current.unwrap_or(last);
+
     let item = |(index, step): (usize, &Step)| {
         let player = frame.ui.player.clone();
         let moment = step.moment;
@@ -27,16 +31,19 @@ pub(super) fn render(
             JumpTarget::Mark
         });
 
-        let is_last = index + 1 == explanation.steps.len();
+        let class = classes!(
+            (index == last).then_some("decisive"),
+            (index == open).then_some("is-open")
+        );
         html! {
-            <li key={index} class={is_last.then_some("decisive")}>
+            <li key={index} {class}>
                 <button
                     type="button"
                     data-step={(index + 1).to_string()}
                     aria-current={(current == Some(index)).then_some("step")}
                     {onclick}
                 >
-                    <span class="number">{ index + 1 }</span><span>{ rich(&step.text) }</span>
+                    <span class="number">{ index + 1 }</span><span class="step-text">{ rich(&step.text) }</span>
                 </button>
             </li>
         }
@@ -58,6 +65,11 @@ pub(super) fn render(
             <ol class="cause-steps" start={(folded + 1).to_string()}>
                 { for explanation.steps.iter().enumerate().skip(folded).map(item) }
             </ol>
+            if let Some(step) = explanation.steps.get(open) {
+                <p class={classes!("open-step", (open == last).then_some("is-failure"))} aria-hidden="true">
+                    { rich(&step.text) }
+                </p>
+            }
         </>
     }
 }

@@ -7,13 +7,14 @@ mod title_bar;
 use raftworks_scenario::Run;
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header::{self, HeaderView};
-use raftworks_view::app::state::{AppState, Tab};
+use raftworks_view::app::state::Tab;
 use raftworks_view::explain::journal::spoken_newest_line;
 use raftworks_view::explain::narration::{
     Audience, CaptionSource, Narration, narration, stop_reason,
 };
+use raftworks_view::markup::direction::direction;
 use raftworks_view::{i18n, t};
-pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers};
+pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers, with_names};
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
@@ -22,6 +23,9 @@ use super::step_controls::StepControls;
 use super::{UiContext, use_free_play, use_view_model};
 use crate::platform::label_id;
 use crate::player::{Playback, Player, Playhead, UpdateRate};
+
+/// Length in characters above which a caption needs more room than a status.
+const LONG_CAPTION_CHARS: usize = 90;
 
 /// Properties of [`CaptionPane`].
 #[derive(Properties, PartialEq)]
@@ -47,7 +51,7 @@ pub struct CaptionPaneProps {
 pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let ui = &props.ui;
     let player = &ui.player;
-    let audience = audience_of(&ui.state);
+    let audience = audience_of(ui);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
@@ -151,10 +155,10 @@ fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhe
     }
 }
 
-fn audience_of(state: &AppState) -> Audience {
-    if state.is_embed() {
+fn audience_of(ui: &UiContext) -> Audience {
+    if ui.state.is_embed() {
         Audience::Guest
-    } else if state.tab == Tab::Learn {
+    } else if ui.state.tab == Tab::Learn || ui.presents_lesson() {
         Audience::Learner
     } else {
         Audience::Explorer
@@ -189,13 +193,17 @@ fn sentence(view: &CaptionView, has_history: bool, after: Option<Html>) -> Html 
     let narration = &view.narration;
     // The status that stands in between two stops would be repeated at every press.
     let is_passing = view.has_stop && narration.source == CaptionSource::Status;
-    let spoken = (!is_passing).then(|| narration.spoken());
+    let text = narration.spoken();
+    let dir = direction(&text);
+    let is_long = text.chars().count() > LONG_CAPTION_CHARS;
+    let spoken = (!is_passing).then_some(text);
     let class = classes!(
         "sentence",
-        (narration.source == CaptionSource::User).then_some("by-user")
+        (narration.source == CaptionSource::User).then_some("by-user"),
+        is_long.then_some("is-long"),
     );
     html! {
-        <div {class} data-part="sentence" data-announce={spoken}>
+        <div {class} {dir} data-part="sentence" data-announce={spoken} data-verbatim="">
             { text::caption(narration) }
             if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
                 <p class="citation" data-part="newest-line" data-announce={view.spoken_newest_line.clone()}>
@@ -252,13 +260,13 @@ fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTimi
 
 /// Renders the dismissible notice and the reason why the run has stopped, if there are any.
 pub fn notices(player: &Player, notice: Option<&str>, stop_reason: Option<&str>) -> Html {
-    let player = player.clone();
-    let dismiss = move |_: MouseEvent| player.dismiss_notice();
+    let handle = player.clone();
+    let dismiss = move |_: MouseEvent| handle.dismiss_notice();
     html! {
         <div>
             if let Some(notice) = notice {
                 <p class="notice" data-part="notice" data-announce={notice.to_owned()}>
-                    <span>{ with_identifiers(notice) }</span>
+                    <span>{ with_names(player, notice) }</span>
                     <button type="button" aria-label={t!("page-close")} onclick={dismiss}>
                         { icon(Icon::Cross) }
                     </button>

@@ -3,10 +3,12 @@
 use raftworks_view::explain::narration::{
     CaptionIcon, CaptionPiece, CaptionSource, Narration, split_at_cells,
 };
-use raftworks_view::markup::emphasis;
+use raftworks_view::markup::emphasis::{self, Span};
 use raftworks_view::markup::identifiers::split_at_identifiers;
 use raftworks_view::markup::line_breaks::split_at_phrases;
 use yew::prelude::*;
+
+use crate::player::Player;
 
 /// Length in characters above which a headline uses a smaller font.
 const LONG_HEADLINE_CHARS: usize = 74;
@@ -14,7 +16,7 @@ const LONG_HEADLINE_CHARS: usize = 74;
 /// Renders a caption: the headline, the details and, for an event, its description in the paper's
 /// terms.
 pub(super) fn caption(narration: &Narration) -> Html {
-    // Only a scenario's own text has `**terms**`.
+    // Only a scenario's own text has markup.
     let typeset = |text: &str| {
         if narration.source == CaptionSource::Scenario {
             emphasized(text)
@@ -62,14 +64,18 @@ fn headline_class(text: &str) -> Classes {
     classes!("headline", is_long.then_some("is-long"))
 }
 
-/// Renders a scenario's text with its `**terms**` in bold. The text is never parsed as HTML.
+/// Renders a scenario's text with its terms in bold, and its code. It is never parsed as HTML.
 pub fn emphasized(text: &str) -> Html {
-    let span = |(span, is_bold): (&str, bool)| {
-        if is_bold {
-            html! { <strong>{ with_identifiers(span) }</strong> }
-        } else {
-            with_cells(span)
+    let span = |Span {
+                    text,
+                    is_bold,
+                    is_code,
+                }| match (is_bold, is_code) {
+        (_, true) => {
+            html! { <code class={classes!("literal", is_bold.then_some("is-term"))} dir="ltr">{ text }</code> }
         }
+        (true, false) => html! { <strong>{ with_identifiers(text) }</strong> },
+        (false, false) => with_cells(text),
     };
     emphasis::spans(text).into_iter().map(span).collect()
 }
@@ -106,6 +112,11 @@ pub fn with_identifiers(text: &str) -> Html {
         }
     };
     split_at_identifiers(text).into_iter().map(piece).collect()
+}
+
+/// Like [`with_identifiers`], for a generated text, which gets the servers' names.
+pub fn with_names(player: &Player, text: &str) -> Html {
+    with_identifiers(&player.named(text))
 }
 
 /// Renders an icon that shows how the preceding word is drawn in the cluster view.

@@ -249,6 +249,7 @@ impl Surface {
             let options = self.options.borrow();
             let parts = painter.paint(run.world(), pacer, viewport, &options);
             patcher.patch(&svg, parts);
+            self.player.set_arrangement(painter.arrangement());
         }
 
         patcher.hide_messages(viewport.is_playing, self.options.borrow().selection);

@@ -9,7 +9,7 @@ use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::{Announcer, Plan, Progress, Stop, reading_ms};
 
 use super::seek::BATCH_EVENTS;
-use super::{Destination, Origin, Playback, Wait};
+use super::{Destination, Origin, Playback, Position, Wait};
 
 impl Playback {
     /// Starts playback. At the end of a clip, starts over. An aborted run and a challenge stay
@@ -151,6 +151,24 @@ impl Playback {
         }
         let end = Time(self.clip().end_us().unwrap_or(u64::MAX));
         self.play_to(Stop::Time(change.min(end)));
+    }
+
+    /// Plays to the next change, however quiet the run is until then. During playback, skips to it.
+    pub fn present_next_change(&mut self) {
+        if matches!(self.destination, Some(Destination::Stop(Stop::Time(_))))
+            && self.playhead().playing
+        {
+            return self.skip();
+        }
+        let change = self.run.next_presented_change(self.pacer.now());
+        self.play_to(Stop::Time(change));
+    }
+
+    /// Pauses at the last change before the playhead.
+    pub fn return_to_previous_change(&mut self) {
+        let change = self.run.previous_change(self.pacer.now());
+        self.pause();
+        self.seek(Position::at(change));
     }
 
     /// Jumps to where playback is going to pause, if that is known.

@@ -5,6 +5,7 @@ use raftworks_scenario::Run;
 use super::{Figure, scripted_run};
 use crate::cluster::Viewport;
 use crate::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use crate::markup::direction::direction;
 use crate::markup::{emphasis, escape};
 use crate::t;
 use crate::timeline::Position;
@@ -46,11 +47,12 @@ impl Poster {
 {wide}
 <p class="tap-hint">{hint}</p>
 </div>
-<div class="figure-controls"><button type="button" data-command="figure">{label}</button><span class="figure-loading">{loading}</span><p>{caption}</p></div>"#,
+<div class="figure-controls"><button type="button" data-command="figure">{label}</button><span class="figure-loading">{loading}</span><p{direction}>{caption}</p></div>"#,
             about = escape::xml(about),
             hint = t!("figure-hint"),
             label = escape::xml(&step.label),
             loading = t!("page-loading"),
+            direction = direction(&step.caption).map_or_default(|dir| format!(r#" dir="{dir}""#)),
             caption = escape::xml(&emphasis::plain(&step.caption)),
         );
 

@@ -1,7 +1,8 @@
 //! Wraps and draws the caption below an exported image.
 
 use crate::cluster::Viewport;
-use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::markup::direction::direction;
+use crate::markup::svg::{Drawing, Point};
 use crate::markup::wrap::{columns, split_in_half, wrap};
 use crate::timeline::{MAX_CAPTION_LINES, split_first_sentence};
 
@@ -95,7 +96,7 @@ pub(super) fn draw(text: &str, viewport: Viewport, reserved_lines: usize) -> Vec
             y,
         };
         let mut drawing = Drawing::default();
-        drawing.text(class, at, size, Anchor::Middle, line);
+        drawing.paragraph_line(class, at, size, direction(text), line);
         elements.push(drawing.into_markup());
     };
 

@@ -6,7 +6,7 @@ use raftworks_scenario::{Run, ScenarioWorld};
 use super::recorder::{Format, Recorder};
 use super::scene::Scene;
 use super::{Animation, Document, captions};
-use crate::cluster::{DisplayOptions, Viewport, export_style};
+use crate::cluster::{Arrangement, DisplayOptions, Painter, Viewport, export_style};
 use crate::markup::emphasis;
 use crate::timeline::{Pacer, Position, reading_ms};
 
@@ -20,8 +20,10 @@ const LAST_FRAME_MS: f64 = 2_000.0;
 pub struct FinalFrame {
     /// The text below the cluster.
     pub caption: Option<String>,
-    /// The marks of a violation.
+    /// The selection, and the marks of a violation.
     pub marks: DisplayOptions,
+    /// The order of the lanes and the scroll position of the logs.
+    pub arrangement: Arrangement,
 }
 
 /// A range of a run, to be shown as an animation of the cluster.
@@ -54,6 +56,8 @@ pub struct Length {
 pub struct Footage {
     recorder: Recorder,
     css: String,
+    /// The factor by which it plays faster than it was recorded.
+    speed: f64,
 }
 
 impl Excerpt<'_> {
@@ -77,13 +81,21 @@ impl Excerpt<'_> {
         })
     }
 
-    /// Records the excerpt, whose `length` has been measured.
-    pub async fn record(&self, length: &Length, pause: &mut impl AsyncFnMut()) -> Footage {
-        let mut recorder = cluster_recorder(format(self.viewport, true, &length.captions));
+    /// Records the excerpt, whose `length` has been measured, to play `speed` times as fast.
+    pub async fn record(
+        &self,
+        length: &Length,
+        speed: f64,
+        pause: &mut impl AsyncFnMut(),
+    ) -> Footage {
+        let format = format(self.viewport, true, &length.captions);
+        let arrangement = self.final_frame.arrangement.unscrolled();
+        let mut recorder = cluster_recorder(self.run, &arrangement, format);
         self.play(&mut recorder, pause).await;
         Footage {
             recorder,
             css: export_style::cluster_css(),
+            speed,
         }
     }
 
@@ -103,7 +115,7 @@ impl Excerpt<'_> {
             return;
         }
 
-        let FinalFrame { caption, marks } = self.final_frame.clone();
+        let FinalFrame { caption, marks, .. } = self.final_frame.clone();
         let mut hold_ms = LAST_FRAME_MS;
         if caption != self.caption(run.world()) {
             hold_ms = hold_ms.max(caption.as_deref().map_or(0.0, reading_ms));
@@ -123,23 +135,24 @@ impl Excerpt<'_> {
 impl Footage {
     /// Returns the duration of one loop, in milliseconds.
     pub fn duration_ms(&self) -> f64 {
-        self.recorder.duration_ms()
+        self.recorder.duration_ms() / self.speed
     }
 
     /// Returns the whole animation.
     pub fn animation(&self) -> Animation {
-        self.recorder.finish()
+        self.recorder.finish_at(self.speed)
     }
 
     /// Returns the frame at `at_ms`, as a `document` that only a browser draws correctly.
     pub fn frame(&self, at_ms: f64, document: &Document<'_>) -> String {
-        document.for_browser(&self.recorder.frame(at_ms), &self.css)
+        document.for_browser(&self.recorder.frame(at_ms * self.speed), &self.css)
     }
 }
 
 /// Draws the cluster with the messages and labels that `pacer` has on screen.
 pub fn record_still(run: &Run, pacer: &Pacer, frame: &FinalFrame, viewport: Viewport) -> Animation {
-    let mut recorder = cluster_recorder(format(viewport, false, frame.caption.as_slice()));
+    let format = format(viewport, false, frame.caption.as_slice());
+    let mut recorder = cluster_recorder(run, &frame.arrangement, format);
     recorder.set_caption(frame.caption.clone());
     recorder.hold(run, pacer, frame.marks.clone(), 0.0);
     recorder.finish()
@@ -167,7 +180,8 @@ fn format(viewport: Viewport, is_animated: bool, texts: &[String]) -> Format {
     }
 }
 
-fn cluster_recorder(format: Format) -> Recorder {
-    let scene = Scene::Cluster(Box::default(), format.drawing_area());
+fn cluster_recorder(run: &Run, arrangement: &Arrangement, format: Format) -> Recorder {
+    let painter = Painter::arranged(run.world().scenario(), arrangement);
+    let scene = Scene::Cluster(Box::new(painter), format.drawing_area());
     Recorder::of_scene(scene, format)
 }

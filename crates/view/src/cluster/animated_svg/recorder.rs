@@ -271,6 +271,11 @@ impl Recorder {
     }
 
     pub(super) fn finish(&self) -> Animation {
+        self.finish_at(1.0)
+    }
+
+    /// Returns an animation that plays `speed` times as fast as it was recorded.
+    pub(super) fn finish_at(&self, speed: f64) -> Animation {
         let duration_ms = self.duration_ms;
 
         // Choose the frame to show if the image is not animated. The last one is the most
@@ -287,10 +292,13 @@ impl Recorder {
             sprite.write(&[(0.0, duration_ms)], &mut sheet, &mut svg);
         }
 
+        // The keyframes are in percent, so they stay as they are.
+        sheet.duration_ms /= speed;
+        sheet.still_ms /= speed;
         Animation {
             markup: svg,
             css: sheet.into_css(),
-            duration_ms,
+            duration_ms: duration_ms / speed,
             captions: self.captions.clone(),
             is_animated: self.format.is_animated,
             size: (self.format.viewport.width, self.format.viewport.height),

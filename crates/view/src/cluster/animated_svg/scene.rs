@@ -9,7 +9,7 @@ use raftworks_sim::Time;
 use crate::cluster::{DisplayOptions, Painter, Pose, SvgPart, Viewport};
 use crate::markup::number::tenths;
 use crate::markup::svg::Point;
-use crate::sequence::image::{LANE_NAMES_WIDTH, TOP_MARGIN};
+use crate::sequence::image::{TOP_MARGIN, lane_names_width};
 use crate::sequence::viewport::ViewWindow;
 use crate::sequence::{self, Plot};
 use crate::timeline::Pacer;
@@ -84,7 +84,7 @@ impl Scene {
             Scene::Cluster(painter, _) => painter.poses(world, pacer),
             Scene::Sequence(sequence) => {
                 let corner = Point {
-                    x: LANE_NAMES_WIDTH,
+                    x: sequence.left,
                     y: TOP_MARGIN,
                 };
                 vec![
@@ -101,6 +101,7 @@ impl Scene {
 /// the playhead.
 pub(super) struct Sequence {
     window: ViewWindow,
+    left: f64,
     width: f64,
     drawing: SvgPart,
     overlay: SvgPart,
@@ -122,10 +123,12 @@ impl Sequence {
             .with_sparse_checkpoints();
         replay.seek_time(Time(until.0 + LOOKAHEAD_US));
 
-        let width = viewport.width - LANE_NAMES_WIDTH;
+        let left = lane_names_width(&replay);
+        let width = viewport.width - left;
         let height = viewport.height - TOP_MARGIN;
         Sequence {
             window,
+            left,
             width,
             drawing: part("sequence", Sequence::draw(&replay, window, (width, height))),
             overlay: part("later", overlay_markup(width, height)),
@@ -146,7 +149,7 @@ impl Sequence {
     fn playhead_at(&self, time: Time) -> Point {
         let fraction = (time.0 as f64 - self.window.from) / self.window.span;
         Point {
-            x: LANE_NAMES_WIDTH + fraction.clamp(0.0, 1.0) * self.width,
+            x: self.left + fraction.clamp(0.0, 1.0) * self.width,
             y: TOP_MARGIN,
         }
     }

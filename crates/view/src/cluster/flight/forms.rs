@@ -42,8 +42,14 @@ pub(super) fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
 /// Returns the ways to show a message with words, from the widest to the narrowest.
 pub(super) fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
     let words = shown.words;
+    let material = &cx.layout.material;
     if !words.entries.is_empty() {
-        return cell_wordings(cx, words);
+        let mut wordings = Vec::new();
+        if material.long_write_ems.is_some() {
+            wordings = cell_wordings(cx, words, material.long_write_ems);
+        }
+        wordings.extend(cell_wordings(cx, words, None));
+        return wordings;
     }
 
     let mut texts = vec![words.text.to_string(), words.short_text.to_string()];
@@ -52,11 +58,19 @@ pub(super) fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Conten
     {
         texts.insert(0, t!("drawing-posing-as", words = words.text, server));
     }
+    let with_and_without_names = |text: String| [material.names.apply(&text), text];
+    let mut texts: Vec<String> = texts.into_iter().flat_map(with_and_without_names).collect();
+    texts.dedup();
     texts.into_iter().map(Contents::Words).collect()
 }
 
-/// Returns the ways to show the entries of a message, each with one cell fewer than the last.
-fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
+/// Returns the ways to show the entries of a message, each with one cell fewer than the last. The
+/// cells have room for a command of `command_ems`.
+fn cell_wordings(
+    cx: &Context<'_>,
+    words: &MessageWords,
+    command_ems: Option<f64>,
+) -> Vec<Contents> {
     let layout = cx.layout;
     let has_two_lines = cx.shows(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT;
     let height_ems = if has_two_lines {
@@ -64,10 +78,13 @@ fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
     } else {
         ONE_LINE_CELL_EMS
     };
+    let for_command = command_ems.map_or(0.0, |ems| (ems + 1.0) * layout.small_font());
     let style = CellStyle {
-        width: CELL_WIDTH_EMS * layout.font,
+        width: (CELL_WIDTH_EMS * layout.font).max(for_command),
         height: height_ems * layout.font,
         details: cx.cell_details(),
+        command_ems,
+        has_large_terms: false,
     };
 
     let mut entries: Vec<_> = words.entries.iter().collect();
@@ -75,7 +92,7 @@ fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
     while !entries.is_empty() {
         let cells = entries.iter().map(|entry| Cell {
             term: entry.term,
-            text: entry.text.clone(),
+            text: style.named(&layout.material.names, &entry.text),
             is_noop: entry.is_noop,
             state: CellState::Open,
         });

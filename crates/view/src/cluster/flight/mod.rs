@@ -198,7 +198,7 @@ impl Flight {
     }
 
     fn draw(&mut self, cx: &Context<'_>, shown: &ShownMessage<'_>) {
-        self.part = Rc::new(self.draw_message(shown.message));
+        self.part = Rc::new(self.draw_message(cx, shown.message));
 
         let has_arrow = self.course.shape.has_words()
             || (self.state.has_words && cx.layout.ring.is_none())
@@ -206,7 +206,7 @@ impl Flight {
         self.arrow = has_arrow.then(|| Rc::new(self.draw_arrow()));
     }
 
-    fn draw_message(&self, message: &InFlightMessage) -> SvgPart {
+    fn draw_message(&self, cx: &Context<'_>, message: &InFlightMessage) -> SvgPart {
         let state = self.state;
         let shape = &self.course.shape;
 
@@ -235,7 +235,7 @@ impl Flight {
                 class,
                 drawing,
                 target,
-                &accessible_name(message),
+                &cx.layout.material.names.apply(&accessible_name(message)),
             )
         };
         part.is_transient = true;

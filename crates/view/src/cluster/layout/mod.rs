@@ -2,21 +2,26 @@
 //!
 //! The network takes the left half of the picture, and the logs take the right. Each server has a
 //! row. Usually the server sits in that row, which is then its lane. If the rows are too thin or
-//! too many for that, the servers form a plain ring, in the same order from top to bottom.
+//! too many for that, the servers form a plain ring, in the same order from top to bottom. If the
+//! network is hidden, they stand in one column, and the logs take the rest.
 //!
 //! The layout is computed in CSS pixels for the actual viewport, rather than scaled from a fixed
 //! size, so that text never shrinks below a legible size. Most lengths are multiples of the font
 //! size.
 
+mod column;
 mod lanes;
 mod ring;
 mod routes;
 
 use std::ops::Range;
+use std::rc::Rc;
 
+use raftworks_scenario::Details;
 use raftworks_sim::{Address, ServerId};
 
 use super::geometry::{RoundedBox, point};
+use super::material::Material;
 use super::seating::Seating;
 use super::text::MIN_FONT;
 use crate::markup::svg::Point;
@@ -32,6 +37,8 @@ const MIN_WIDTH: f64 = 240.0;
 const MIN_HEIGHT: f64 = 120.0;
 /// Width below which the wording is shortened.
 const NARROW_WIDTH: f64 = 600.0;
+/// The width of the widest phone.
+const MAX_PHONE_WIDTH: f64 = 440.0;
 /// Height below which the clock moves to the top, and a ring has no room for clients.
 const SHORT_HEIGHT: f64 = 330.0;
 /// The most servers that have lanes, and the least distance between two lanes.
@@ -41,6 +48,8 @@ const MIN_LANE_PITCH: f64 = 35.0;
 /// The least and the greatest share of the width that the network takes.
 const MIN_NETWORK_SHARE: f64 = 0.46;
 const MAX_NETWORK_SHARE: f64 = 0.54;
+/// Its share in a presentation of long logs.
+const SMALL_NETWORK_SHARE: f64 = 0.34;
 /// The margin grows linearly with the width, within these bounds.
 const MIN_MARGIN: f64 = 3.0;
 const MAX_MARGIN: f64 = 12.0;
@@ -66,6 +75,10 @@ const HEADER_EMS: f64 = 1.9;
 /// Their heights in a short picture, in ems and in pixels.
 const SHORT_HEADER_EMS: f64 = 1.8;
 const SHORT_FOOTER: f64 = 3.0;
+/// Height of the line that states the quorum, in ems.
+const QUORUM_EMS: f64 = 1.6;
+/// The font size of the indexes above large terms, in ems.
+const LARGE_INDEX_EMS: f64 = 1.2;
 /// The distance between two rows that the font size aims to leave, and the greatest one, in ems.
 const ROOMY_PITCH_EMS: f64 = 5.1;
 const MAX_PITCH_EMS: f64 = 11.0;
@@ -168,6 +181,11 @@ pub(super) struct Layout {
     /// Left edge of the roles and labels, where the network ends.
     pub(super) status_left: f64,
     pub(super) logs_left: f64,
+    /// The height above the header that is kept for the quorum.
+    pub(super) quorum_height: f64,
+    /// Whether the terms in the logs are as large as their cells allow.
+    pub(super) has_large_terms: bool,
+    pub(super) material: Rc<Material>,
     /// The ellipse on which the servers sit, unless they have lanes.
     pub(super) ring: Option<RoundedBox>,
     pub(super) seating: Seating,
@@ -179,26 +197,45 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn new(viewport: Viewport, is_presentation: bool, seating: Seating) -> Layout {
+    pub(super) fn new(
+        viewport: Viewport,
+        is_presentation: bool,
+        seating: Seating,
+        material: Rc<Material>,
+    ) -> Layout {
         let width = viewport.width.max(MIN_WIDTH);
         let height = viewport.height.max(MIN_HEIGHT);
         let count = seating.order.len().max(1);
         let font = font_size(width, height, count, is_presentation);
 
-        let (header, footer) = if height < SHORT_HEIGHT {
+        let has_network = material.details.contains(Details::NETWORK);
+        let has_quorum = material.details.contains(Details::QUORUM);
+        let quorum_height = if has_quorum { QUORUM_EMS * font } else { 0.0 };
+        let (header, footer) = if height < SHORT_HEIGHT && has_network {
             (SHORT_HEADER_EMS * font, SHORT_FOOTER)
         } else {
             (HEADER_EMS * font, HEADER_EMS * font)
         };
+        let header = quorum_height + header;
         let rows_height = height - header - footer;
         let pitch = (rows_height / count as f64).min(MAX_PITCH_EMS * font);
 
         let margin = (width / WIDTH_PER_MARGIN - MARGIN_OFFSET).clamp(MIN_MARGIN, MAX_MARGIN);
         let beside_longest_label = width - 2.0 * margin - LABEL_EMS * font;
-        let status_left = (MAX_NETWORK_SHARE * width)
-            .min(beside_longest_label)
-            .max(MIN_NETWORK_SHARE * width)
-            .round();
+        let presents_long_logs = is_presentation && material.has_long_logs;
+        let network_width = if !has_network {
+            column::width(width, pitch, font)
+        } else if presents_long_logs {
+            // A phone has no room to spare.
+            (SMALL_NETWORK_SHARE * width).max(MIN_NETWORK_SHARE * width.min(MAX_PHONE_WIDTH))
+        } else if material.long_write_ems.is_some() {
+            MIN_NETWORK_SHARE * width
+        } else {
+            (MAX_NETWORK_SHARE * width)
+                .min(beside_longest_label)
+                .max(MIN_NETWORK_SHARE * width)
+        };
+        let status_left = network_width.round();
 
         // The sizes of the servers and the cells depend on the way of seating, which fills them in.
         let mut layout = Layout {
@@ -209,6 +246,9 @@ impl Layout {
             pitch,
             status_left,
             logs_left: status_left,
+            quorum_height,
+            has_large_terms: presents_long_logs || !has_network,
+            material,
             seating,
             top: header + (rows_height - pitch * count as f64) / 2.0,
             ..Layout::default()
@@ -217,6 +257,9 @@ impl Layout {
             layout.seat_in_lanes(count);
         } else {
             layout.seat_in_ring(count);
+        }
+        if !has_network {
+            layout.move_into_column();
         }
         layout
     }
@@ -265,12 +308,28 @@ impl Layout {
         )
     }
 
+    /// Returns whether this has been laid out, and is not only the start of a painter.
+    pub(super) fn has_seats(&self) -> bool {
+        !self.seats.is_empty()
+    }
+
     pub(super) fn is_narrow(&self) -> bool {
         self.width < NARROW_WIDTH
     }
 
+    /// Returns whether the clock is beside the indexes, for lack of height.
     pub(super) fn is_short(&self) -> bool {
-        self.height < SHORT_HEIGHT
+        self.height < SHORT_HEIGHT && !self.is_column()
+    }
+
+    /// Returns whether the servers stand in one column, because there is no network to draw.
+    pub(super) fn is_column(&self) -> bool {
+        !self.material.details.contains(Details::NETWORK)
+    }
+
+    /// Returns whether a label would cover the log in its row, as it does beside a small ring.
+    pub(super) fn labels_cover_logs(&self) -> bool {
+        self.ring.is_some() && self.logs_left - self.status_left < LABEL_EMS * self.font
     }
 
     /// Returns whether a row is high enough for a line of text.
@@ -278,9 +337,17 @@ impl Layout {
         self.pitch >= MIN_FONT
     }
 
-    /// Returns the font size of the indexes, the clock and other small print.
+    /// Returns the font size of the clock and other small print.
     pub(super) fn small_font(&self) -> f64 {
         (SMALL_FONT_EMS * self.font).round().max(MIN_FONT)
+    }
+
+    /// Returns the font size of the indexes above the logs.
+    pub(super) fn index_font(&self) -> f64 {
+        if self.has_large_terms && self.ring.is_none() {
+            return (LARGE_INDEX_EMS * self.font).round();
+        }
+        self.small_font()
     }
 
     pub(super) fn label_height(&self) -> f64 {
@@ -397,7 +464,7 @@ impl Layout {
 
     /// Returns the corners of the wall above `row` from left to right, as far as the logs.
     pub(super) fn wall(&self, row: usize) -> Vec<Point> {
-        if let Some(ring) = self.ring {
+        if let Some(ring) = self.ring.filter(|_| !self.is_column()) {
             return self.wall_through_ring(ring, row);
         }
         let y = self.row_y(row) - self.pitch / 2.0;

@@ -4,7 +4,7 @@ use std::f64::consts::PI;
 
 use super::{Half, LABEL_EMS, Layout};
 use crate::cluster::geometry::{RoundedBox, point};
-use crate::cluster::text::MIN_FONT;
+use crate::cluster::text::{self, MIN_FONT};
 use crate::markup::svg::Point;
 
 /// The greatest ratio between the width and the height of a ring's area, either way round.
@@ -24,6 +24,9 @@ const MIN_WIDTH_EMS: f64 = 66.0;
 /// The width between the network and the logs, with and without a column for the labels.
 const LABEL_COLUMN_EMS: f64 = LABEL_EMS + 2.0;
 const NARROW_COLUMN_EMS: f64 = 2.8;
+/// The gap after a name, and the greatest share of the logs' width that the names take.
+const NAME_GAP_EMS: f64 = 1.0;
+const MAX_NAME_SHARE: f64 = 0.4;
 /// The height that the cards above and below the ring get in addition to their own, in pixels.
 const CARDS_PADDING: f64 = 8.0;
 /// The greatest radius of a server, as a share of the width of the ring's area.
@@ -52,7 +55,7 @@ impl Layout {
         let column_ems = if has_column {
             LABEL_COLUMN_EMS
         } else {
-            NARROW_COLUMN_EMS
+            self.name_column_ems()
         };
         self.logs_left += self.font * column_ems;
 
@@ -79,6 +82,22 @@ impl Layout {
         self.seats = (0..count)
             .map(|row| on_ring(ring, row, count, Half::of(row)))
             .collect();
+    }
+
+    /// Returns the width of a column for the servers' names or, if those are too long, their numbers.
+    fn name_column_ems(&self) -> f64 {
+        let names = self
+            .seating
+            .order
+            .iter()
+            .filter_map(|&id| self.material.names.get(id));
+        let widest = names.map(|name| text::width(name, 1.0)).fold(0.0, f64::max);
+        let ems = (widest + NAME_GAP_EMS).max(NARROW_COLUMN_EMS);
+        if ems * self.font <= MAX_NAME_SHARE * self.logs_width() {
+            ems
+        } else {
+            NARROW_COLUMN_EMS
+        }
     }
 
     /// Returns the corners of the wall above `row`, from left to right.

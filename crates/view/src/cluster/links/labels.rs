@@ -54,9 +54,17 @@ pub(in crate::cluster) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> 
         let Some(words) = link.worst_fault_text() else {
             continue;
         };
-        let width = text::width(&words, size) + PLATE_PADDING_EMS * size;
-        let plate = RoundedBox::new(ORIGIN, width, PLATE_HEIGHT_EMS * size, PLATE_CORNER);
-        if let Some(plate) = free_place(plate, link.route(layout), &taken, layout.status_left) {
+        let place = |words: &str| {
+            let width = text::width(words, size) + PLATE_PADDING_EMS * size;
+            let plate = RoundedBox::new(ORIGIN, width, PLATE_HEIGHT_EMS * size, PLATE_CORNER);
+            free_place(plate, link.route(layout), &taken, layout.status_left)
+                .filter(|plate| plate.width < layout.status_left)
+        };
+        let words = layout
+            .material
+            .names
+            .apply_if(&words, &|named| place(named).is_some());
+        if let Some(plate) = place(&words) {
             plate.draw(&mut drawing, "behind");
             let line = TextBox::centered(plate.center, size, plate.width - 2.0 * TEXT_INSET);
             line.draw(&mut drawing, "note", &words);

@@ -91,7 +91,7 @@ pub(in crate::cluster) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPar
     }
 
     draw_scroll_bar(&mut drawing, layout, window);
-    if window.is_pinned {
+    if has_follow_button(cx, window) {
         let button = follow_button(layout);
         button.draw(&mut drawing, "plate");
         let line = TextBox::centered(
@@ -110,6 +110,11 @@ pub(in crate::cluster) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPar
         }),
         ..SvgPart::decorative("log-head", "log-head", drawing)
     }
+}
+
+/// Returns whether the user has moved the window, and can press a button to undo that.
+fn has_follow_button(cx: &Context<'_>, window: LogWindow) -> bool {
+    window.is_pinned && !cx.options.is_figure
 }
 
 /// Returns the area of the heading.
@@ -141,8 +146,8 @@ fn draw_indexes(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindow) {
     let y = cx.layout.heading_y();
     let size = cx.layout.small_font();
 
-    // While the window is pinned, the follow button takes the place of this word.
-    if !window.is_pinned {
+    // The follow button takes the place of this word.
+    if !has_follow_button(cx, window) {
         let line = TextBox::new(
             Anchor::End,
             point(columns.left - INDEX_GAP, y),
@@ -153,6 +158,7 @@ fn draw_indexes(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindow) {
     }
 
     // If the numbers are too long to stand side by side, only every second or third is drawn.
+    let size = cx.layout.index_font();
     let end = window.first.saturating_add(window.columns);
     let widest = text::width(&end.to_string(), size) + INDEX_GAP;
     let step = (widest / columns.pitch).ceil();

@@ -6,7 +6,7 @@ use raftworks_core::Entry;
 use raftworks_sim::{Command, CommandKind, DiskState, Host, Index, Payload, ServerId, Term};
 
 pub(super) use self::header::{follow_button, heading, marked_columns, slider};
-use super::cells::{Cell, CellState, CellStyle, MATCH_MARK, NEXT_MARK};
+use super::cells::{CELL_GAP_SHARE, Cell, CellState, CellStyle, MATCH_MARK, NEXT_MARK};
 use super::context::{Context, match_and_next};
 use super::geometry::{RoundedBox, point};
 use super::layout::Layout;
@@ -16,10 +16,10 @@ use super::{SvgPart, classes};
 use crate::describe::{cell_text, is_filler};
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::markup::term_colors::term_class;
+use crate::server_names::ServerNames;
 use crate::t;
 
-/// The gap between two cells, as a share of their pitch, and its least width in pixels.
-const CELL_GAP_SHARE: f64 = 0.1;
+/// The least gap between two cells, in pixels.
 const MIN_CELL_GAP: f64 = 3.0;
 /// The gap between a cell and its outline, as a share of its height, and its greatest width.
 const OUTLINE_GAP_SHARE: f64 = 0.08;
@@ -48,6 +48,8 @@ impl Columns {
             width: pitch - (CELL_GAP_SHARE * pitch).max(MIN_CELL_GAP),
             height: cx.layout.cell_height,
             details: cx.cell_details(),
+            command_ems: cx.layout.material.long_write_ems,
+            has_large_terms: cx.layout.has_large_terms,
         };
         Columns {
             left: cx.layout.logs_left,
@@ -103,12 +105,16 @@ impl LogView {
         let base_index = node.log().base().index.0;
         let last_index = node.log().last().index.0;
 
-        let slots = visible_slots(cx, window, host);
+        let columns = Columns::new(cx, window);
+        let mut slots = visible_slots(cx, window, host);
+        for cell in slots.iter_mut().filter_map(|slot| slot.entry.as_mut()) {
+            cell.text = columns.cell.named(&cx.layout.material.names, &cell.text);
+        }
         let hidden = hidden_terms(window, host, &slots);
         LogView {
             id: host.id(),
             is_down: !host.is_up(),
-            columns: Columns::new(cx, window),
+            columns,
             slots,
             overwritten_font: if cx.options.is_presentation {
                 cx.layout.font
@@ -161,7 +167,7 @@ impl LogView {
 
         let class = classes(&["log"], &[(self.is_down, "is-down")]);
         let mut part = SvgPart::decorative(format!("log-{}", self.id), class, drawing);
-        part.accessible_name = self.accessible_name();
+        part.accessible_name = self.accessible_name(&layout.material.names);
         part
     }
 
@@ -229,8 +235,8 @@ impl LogView {
         }
     }
 
-    fn accessible_name(&self) -> String {
-        let mut name = t!("cluster-log", server = self.id);
+    fn accessible_name(&self, names: &ServerNames) -> String {
+        let mut name = names.apply(&t!("cluster-log", server = self.id));
         if let Some(words) = &self.early_end {
             name.extend([", ", words]);
         }

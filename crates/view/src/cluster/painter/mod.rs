@@ -11,7 +11,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_scenario::analysis::faults::active_faults;
-use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_scenario::{Details, Scenario, ScenarioWorld};
 use raftworks_sim::{Host, ServerId};
 
 use super::client::{CardView, add_cards};
@@ -21,11 +21,13 @@ use super::geometry::RoundedBox;
 use super::layout::Layout;
 use super::links::{self, LinkView};
 use super::logs::{self, LogView};
+use super::material::Material;
+use super::seating::Seating;
 use super::server::{self, ServerView};
 use super::status::{Status, StatusView};
 use super::timers::ElectionTimers;
 use super::window::LogWindow;
-use super::{Control, DisplayOptions, LogScroll, SvgPart, Viewport, annotations};
+use super::{Control, DisplayOptions, LogScroll, SvgPart, Viewport, annotations, quorum};
 use crate::mentions::Mentions;
 use crate::panels::members::effective_configuration;
 use crate::selection::Selection;
@@ -50,6 +52,25 @@ pub struct Painter {
     items: Vec<Item>,
     /// During a repaint, the items from last time that may still be reused, in reverse order.
     reusable: Vec<Item>,
+}
+
+/// What a picture owes to its history rather than to the state of the run: the order of the lanes,
+/// and the part of the logs that the user has scrolled to.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Arrangement {
+    seating: Seating,
+    window: LogWindow,
+}
+
+impl Arrangement {
+    /// Returns the same order of the lanes, with logs that follow the run.
+    #[must_use]
+    pub fn unscrolled(&self) -> Arrangement {
+        Arrangement {
+            seating: self.seating.clone(),
+            window: LogWindow::default(),
+        }
+    }
 }
 
 /// A move of the servers to new seats that is in progress.
@@ -135,11 +156,10 @@ impl View {
             View::Lane(id, class) => server::lane(layout, *id, class),
             View::Link(link) => {
                 let (a, b) = link.ends;
-                link.draw(
-                    layout.link(a, b),
-                    [layout.server(a), layout.server(b)],
-                    layout.font,
-                )
+                let ends = [layout.server(a), layout.server(b)];
+                let mut part = link.draw(layout.link(a, b), ends, layout.font);
+                part.accessible_name = layout.material.names.apply(&part.accessible_name);
+                part
             }
             View::Walls => annotations::walls(layout),
             View::Log(log) => log.draw(layout),
@@ -154,6 +174,33 @@ impl View {
 }
 
 impl Painter {
+    /// Creates a painter for `scenario` that continues from the `arrangement` of another.
+    pub fn arranged(scenario: &Arc<Scenario>, arrangement: &Arrangement) -> Painter {
+        let mut layout = Layout::default();
+        layout.seating.clone_from(&arrangement.seating);
+        layout.material = Rc::new(Material::of(scenario));
+
+        let mut window = LogWindow::default();
+        if arrangement.window.is_pinned {
+            window = arrangement.window;
+            window.copied_columns = window.columns;
+        }
+        Painter {
+            scenario: Some(Arc::clone(scenario)),
+            layout: Rc::new(layout),
+            window,
+            ..Painter::default()
+        }
+    }
+
+    /// Returns the arrangement of the last picture.
+    pub fn arrangement(&self) -> Arrangement {
+        Arrangement {
+            seating: self.layout.seating.clone(),
+            window: self.window,
+        }
+    }
+
     /// Returns whether the last parts are still right, given that the run and the options are the
     /// same.
     pub fn is_current(&self, world: &ScenarioWorld, pacer: &Pacer, viewport: Viewport) -> bool {
@@ -219,16 +266,14 @@ impl Painter {
             .as_ref()
             .is_some_and(|scenario| Arc::ptr_eq(scenario, world.scenario()));
         if !is_same_scenario {
-            *self = Painter {
-                scenario: Some(Arc::clone(world.scenario())),
-                ..Painter::default()
-            };
+            *self = Painter::arranged(world.scenario(), &Arrangement::default());
         }
 
         let mut layout = Layout::new(
             viewport,
             options.is_presentation,
             self.layout.seating.updated(world),
+            Rc::clone(&self.layout.material),
         );
         add_cards(&mut layout, world, options.has_user_client);
         if layout != *self.layout || viewport.reduced_motion != self.viewport.reduced_motion {
@@ -248,7 +293,7 @@ impl Painter {
         let new = &self.layout.seating.order;
         if old != new {
             // A server that has just joined has no seat to set out from.
-            let can_slide = old.len() == new.len();
+            let can_slide = old.len() == new.len() && before.has_seats();
             self.reseating = can_slide.then_some(Reseating {
                 from: before,
                 since_ms: pacer.screen_ms(),
@@ -319,6 +364,11 @@ impl Painter {
             self.add_server(cx, host, &Status::new(cx, host, &faults, configuration));
         }
 
+        if cx.shows(Details::QUORUM)
+            && let Some(part) = configuration.and_then(|shown| quorum::draw(cx.layout, shown))
+        {
+            self.add_fixed(part);
+        }
         for card in &cx.layout.cards {
             let view = View::Card(CardView::new(cx, &card.owner), card.area);
             self.add(view, Motion::Fixed);

@@ -39,10 +39,19 @@ impl StatusView {
         let class = match &self.line {
             Line::Role {
                 role,
+                short_role,
                 fact,
                 is_leader,
             } => {
-                self.draw_role(&mut drawing, line, role, fact, *is_leader);
+                let name = layout.material.names.get(self.id);
+                let is_too_long =
+                    |name| text::width(&format!("{name} {role}"), line.size) > line.max_width;
+                let role = if name.is_some_and(is_too_long) {
+                    short_role
+                } else {
+                    role
+                };
+                self.draw_role(&mut drawing, layout, line, role, fact, *is_leader);
                 "status-line"
             }
             Line::Label {
@@ -89,13 +98,33 @@ impl StatusView {
     fn draw_role(
         &self,
         drawing: &mut Drawing,
+        layout: &Layout,
         mut line: TextBox,
         role: &str,
         fact: &str,
         is_leader: bool,
     ) {
-        let name = format!("S{}", self.id);
         let fits = |words: &str| text::width(words, line.size) <= line.max_width + MAX_EXCESS_PX;
+
+        // The names give way to the fact, or to the role if there is none. Beside a small ring,
+        // only a name is drawn anyway.
+        let names = &layout.material.names;
+        let number = format!("S{}", self.id);
+        let needed = if fact.is_empty() { role } else { fact };
+        let is_alone = self.is_beside_log(layout) && layout.labels_cover_logs();
+        let has_room = |name: &str, rest: &str| {
+            fits(&if is_alone {
+                name.to_owned()
+            } else {
+                format!("{name} {rest}")
+            })
+        };
+        let name = Some(names.name(self.id))
+            .filter(|name| has_room(name, needed))
+            .unwrap_or(number);
+        let with_names = |words| names.apply_if(words, &|named| has_room(&name, named));
+        let (role, fact) = (&*with_names(role), &*with_names(fact));
+
         let role = if role.is_empty() || fact.is_empty() {
             role.to_owned()
         } else if fits(&format!("{name} {role}, {fact}")) {
@@ -139,13 +168,24 @@ impl StatusView {
         };
         let padding = padding_em * line.size;
 
-        let named = format!("S{} {label}", self.id);
-        let has_room =
-            !layout.is_narrow() && text::width(&named, line.size) + padding <= line.max_width;
-        let words = if has_room || layout.ring.is_some() {
-            &named
+        let names = &layout.material.names;
+        let has_room = |words: &str| text::width(words, line.size) + padding <= line.max_width;
+        let words = &if layout.ring.is_some() {
+            names.apply_if(&format!("S{} {label}", self.id), &has_room)
         } else {
-            label
+            // The lane says whose label it is, so the subject gives way first.
+            let fits = |named: &str| {
+                let max_width = line.max_width - MIN_PLATE_PADDING_EM * line.size;
+                TextBox { max_width, ..line }.fits(named)
+            };
+            let label = names.apply_if(label, &fits);
+            let with_subject = [&names.name(self.id), " ", &label].concat();
+            let is_wide = !layout.is_narrow() || layout.is_column();
+            if is_wide && has_room(&with_subject) {
+                with_subject
+            } else {
+                label
+            }
         };
 
         let width = (text::width(words, line.size) + padding).min(line.max_width);

@@ -27,6 +27,8 @@ pub(super) enum Line {
     /// The role, and after it a fact that is emphasized.
     Role {
         role: String,
+        /// The role without the term, which gives way to a long name.
+        short_role: String,
         fact: String,
         is_leader: bool,
     },
@@ -129,7 +131,9 @@ fn label_line(cx: &Context<'_>, host: &Host, hides_topic: bool) -> Option<Line> 
 fn label_gives_way(cx: &Context<'_>, host: &Host, is_prominent: bool, hides_topic: bool) -> bool {
     let is_paused = !cx.viewport.is_playing;
     if is_prominent {
-        return hides_topic && is_paused;
+        // A caption may ask about any log.
+        let hides_log = cx.shows_logs() && cx.layout.labels_cover_logs();
+        return is_paused && (hides_topic || (hides_log && cx.world.caption().is_some()));
     }
 
     // A pause would keep an old label forever, although the caption has moved on.
@@ -183,7 +187,9 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
         _ => status.role_text,
     };
 
+    let is_only_term = term.as_deref() == Some(detail);
     Line::Role {
+        short_role: list(vec![role, if is_only_term { "" } else { detail }]),
         role: list(vec![role, detail]),
         fact: facts,
         is_leader: status.role == Some(Role::Leader),

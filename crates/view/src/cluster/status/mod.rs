@@ -63,6 +63,8 @@ impl Status {
             Role::Follower
         };
         let role_text = match (role, membership) {
+            (_, MemberRole::Learner) if !host.is_up() && has_role => t!("drawing-down-learner"),
+            (_, MemberRole::NonMember) if !host.is_up() && has_role => t!("drawing-down-outside"),
             _ if !host.is_up() => t!("cluster-down"),
             _ if !has_role => "",
             (Role::Follower, MemberRole::Learner) => t!("label-learner"),
@@ -107,7 +109,7 @@ impl Status {
                 .filter(|label| *label != self.role_text),
         );
         facts.extend(node.reports_log().then_some(&*log));
-        list(facts)
+        cx.layout.material.names.apply(&list(facts))
     }
 }
 

@@ -375,8 +375,13 @@ fn the_name_of_a_button_starts_with_its_visible_text() {
 
 #[test]
 fn writes_to_a_long_key_can_be_told_apart() {
-    let log = after("write balance=10; at 500ms write balance=25").text("log-1");
-    assert!(log.ends_with("1 b…=10 1 b…=25"), "{log}");
+    // The cells are not widened for writes that the user types.
+    let mut screen = after("heal");
+    screen.act("write accountbalance=10");
+    screen.act("write accountbalance=25");
+    screen.seek(900);
+    let log = screen.text("log-1");
+    assert!(log.ends_with("1 a…=10 1 a…=25"), "{log}");
 }
 
 #[test]

@@ -21,9 +21,14 @@ const SIZES: [Viewport; 8] = [
 ];
 
 fn for_each_screen(check: impl Fn(&Screen, &Layout)) {
-    for count in (1..=10).chain([15, 25]) {
+    let labels = "server 1 label \"WWWWWWWWWWWWWWWW\"; show quorum";
+    let column = format!("{labels}; hide network");
+    let counts = (1..=10).chain([15, 25]);
+    for (count, picture) in
+        counts.flat_map(|count| ["", labels, &column].map(|picture| (count, picture)))
+    {
         let scenario = format!(
-            "servers {count}; at 0s timeout 1; at 50ms write a-long-key=WWWWWWWW to 1; at 50ms clock 1 rate 50%"
+            "servers {count}; {picture}; at 0s timeout 1; at 50ms write a-long-key=WWWWWWWW to 1; at 50ms clock 1 rate 50%"
         );
         let mut screen = Screen::new(PHONE, &scenario, 90);
         for size in SIZES {
@@ -42,7 +47,7 @@ fn pairs(layout: &Layout) -> impl Iterator<Item = (ServerId, ServerId)> {
     (1..=count).flat_map(|b| (1..b).map(move |a| (ServerId(a), ServerId(b))))
 }
 
-fn number(element: &str, name: &str) -> Option<f64> {
+pub(super) fn number(element: &str, name: &str) -> Option<f64> {
     let (_, rest) = element.split_once(&format!(" {name}=\""))?;
     rest.split('"').next()?.parse().ok()
 }
@@ -89,7 +94,11 @@ fn servers_and_cards_are_apart_and_left_of_the_logs() {
         }
 
         if layout.ring.is_none() {
-            assert_eq!(layout.cards.len(), 1, "{layout:?}");
+            assert_eq!(
+                layout.cards.len(),
+                usize::from(!layout.is_column()),
+                "{layout:?}"
+            );
             assert!(layout.label_height() + layout.cell_height < layout.lane_height);
         }
     });
@@ -98,7 +107,7 @@ fn servers_and_cards_are_apart_and_left_of_the_logs() {
 #[test]
 fn no_link_passes_through_a_third_server() {
     for_each_screen(|_, layout| {
-        for (a, b) in pairs(layout) {
+        for (a, b) in pairs(layout).filter(|_| !layout.is_column()) {
             let route = layout.link(a, b);
             for &other in layout
                 .seating
@@ -135,6 +144,8 @@ fn text_is_legible_and_inside_the_picture() {
                     .unwrap_or(text::width(element.split_once('>').unwrap().1, size));
                 let overhang = if element.contains("\"start\"") {
                     width
+                } else if element.contains("\"end\"") {
+                    0.0
                 } else {
                     width / 2.0
                 };

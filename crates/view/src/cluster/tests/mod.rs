@@ -4,6 +4,7 @@ mod elements;
 mod export;
 mod geometry;
 mod hidden_entries;
+mod material;
 mod motion;
 mod stolen_keys;
 

@@ -8,8 +8,8 @@ use raftworks_sim::{
 use crate::markup::shorten;
 use crate::t;
 
-/// Maximum length of the text in a cell.
-const MAX_CELL_CHARS: usize = 6;
+/// Maximum length of the text in a cell: a key and a value of eight characters each.
+pub(crate) const MAX_CELL_CHARS: usize = 17;
 /// Length of a shortened key: its initial and an ellipsis.
 pub(crate) const SHORT_KEY_CHARS: usize = 2;
 /// Maximum number of entries that one search of a log looks at.

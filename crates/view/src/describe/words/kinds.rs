@@ -143,6 +143,8 @@ pub enum LabelKind {
     Reconnection,
     /// A fault of a server ends, as in a restart.
     Recovery,
+    /// A server refuses an invited action, such as a membership change.
+    InvitationRefused,
     /// A server crashes, or suffers another fault.
     Fault,
     /// A client times out and tries again.
@@ -178,6 +180,7 @@ impl LabelKind {
             | Self::StepDown
             | Self::Overwrite
             | Self::AttackRejected
+            | Self::InvitationRefused
             | Self::Fault => Tone::Refusal,
         }
     }

@@ -6,12 +6,13 @@
 //! only its messages and its changes of state.
 //!
 //! - `messages`, `entries`: the words on messages and in log cells.
-//! - `decisions`, `replication`, `requests`, `faults`, `observed`: the labels.
+//! - `decisions`, `replication`, `requests`, `faults`, `invitations`, `observed`: the labels.
 //! - `refusals`: the reasons that labels and replies share.
 
 mod decisions;
 mod entries;
 mod faults;
+mod invitations;
 mod kinds;
 mod messages;
 mod observed;
@@ -24,7 +25,7 @@ use raftworks_sim::host::host_index;
 use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, ServerId, Term};
 
 pub use entries::{EntryCell, cell_text};
-pub(crate) use entries::{SHORT_KEY_CHARS, is_filler};
+pub(crate) use entries::{MAX_CELL_CHARS, SHORT_KEY_CHARS, is_filler};
 use faults::CutTracker;
 pub(crate) use faults::{cut_peers, fault_label, one_way_cuts};
 pub use kinds::{LabelKind, Tone, WordsKind};
@@ -243,6 +244,7 @@ impl Step<'_> {
         }
         labels.extend(requests::server_label(self));
         labels.extend(faults::label(self));
+        labels.extend(invitations::label(self));
 
         labels.retain(|label| self.shows(label.kind.subject()));
         labels.into_iter().max_by_key(|label| label.kind)

@@ -172,8 +172,12 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
     Some(step.label(LabelKind::Overwrite, &text))
 }
 
-/// Returns the text of an entry's cell, if that shows a whole command.
+/// Maximum length of a write that a label names.
+const MAX_NAMED_CHARS: usize = 7;
+
+/// Returns the text of an entry's cell, if that is a whole command and leaves room in a label.
 fn write_name(step: &Step<'_>, entry: &Entry<Command>) -> Option<String> {
     entry.command()?;
-    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty() && !name.contains('…'))
+    Some(cell_text(step.world, entry))
+        .filter(|name| (1..=MAX_NAMED_CHARS).contains(&name.chars().count()))
 }

@@ -10,6 +10,7 @@ mod assumptions;
 mod decisive;
 mod ending;
 mod failure;
+mod forged_votes;
 mod lies;
 mod marks;
 mod observation;
@@ -188,6 +189,10 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     };
 
     let violators = marks::servers_to_highlight(&violation.detail);
+    let mut highlights = marks::highlights(&events, &blame, &violators);
+    if let Some((_, at_failure)) = highlights.first_mut() {
+        forged_votes::add_arrows(&mut at_failure.arrows, run, violation);
+    }
     Counterexample {
         headline,
         details,
@@ -197,7 +202,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         assumptions,
         steps,
-        highlights: marks::highlights(&events, &blame, &violators),
+        highlights,
     }
 }
 

@@ -438,6 +438,41 @@ fn a_rejected_forgery_is_not_blamed_for_a_violation() {
 }
 
 #[test]
+fn the_votes_of_an_attacker_are_drawn() {
+    let attacks = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/attacks");
+    for (attack, expected) in [
+        ("double-vote", "second vote"),
+        ("forge-votes", "forged vote"),
+        ("redirect-vote", "redirected vote"),
+    ] {
+        let text = std::fs::read_to_string(attacks.join(format!("{attack}.raft"))).unwrap();
+        let run = run_of(&text, 1_000_000);
+        let found = find_counterexample(&run).unwrap();
+        let marks = found.highlights_at(found.failed_at() + 1).unwrap();
+
+        let mut red = marks
+            .arrows
+            .iter()
+            .filter(|arrow| arrow.is_faulty)
+            .peekable();
+        assert!(
+            red.peek().is_some() && red.all(|arrow| arrow.label == expected),
+            "{marks:?}"
+        );
+        // With its own vote, each leader has a majority in the picture.
+        let servers = run.world().hosts().len();
+        for leader in [1, 2].map(ServerId) {
+            let votes = marks
+                .arrows
+                .iter()
+                .filter(|arrow| arrow.to == leader)
+                .count();
+            assert!(2 * (votes + 1) > servers, "{attack}: {marks:?}");
+        }
+    }
+}
+
+#[test]
 fn stale_read_shows_the_isolation_and_both_writes() {
     let text = crate::scenarios::rule_examples::example(Rule::find("confirm-reads").unwrap());
     let found = find_counterexample(&crate::run_of(text, 2_000_000)).unwrap();

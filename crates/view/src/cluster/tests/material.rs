@@ -1,0 +1,228 @@
+//! The picture of an author's own material: their names, writes, quorums and logs.
+
+use raftworks_sim::ServerId;
+
+use super::geometry::number;
+use super::{LAPTOP, PHONE, Screen, viewport};
+use crate::cluster::{LogScroll, Painter, Viewport};
+
+const NARROW_FIGURE: Viewport = viewport(358.0, 390.0);
+const WIDE_FIGURE: Viewport = viewport(680.0, 390.0);
+
+const LEARNER: &str = "servers 4; members 1 2 3; server 1 label \"infra0\"; \
+    server 2 label \"infra1\"; server 3 label \"infra2\"; server 4 label \"infra3\"; at 0s campaign 1";
+
+impl Screen {
+    /// Plays up to the caption that starts with `words`, and pauses there.
+    fn pause_at_caption(&mut self, words: &str) {
+        let is_shown = |screen: &Screen| {
+            let caption = screen.run.world().caption();
+            caption.is_some_and(|caption| caption.text.starts_with(words))
+        };
+        self.play_until(is_shown);
+        self.viewport.is_playing = false;
+        self.paint();
+    }
+}
+
+#[test]
+fn distinct_labels_name_the_servers_everywhere_but_on_the_disc() {
+    let scenario = format!(
+        "{LEARNER}; at 200ms add learner 4; at 400ms say \"Now infra3 learns. infra0 leads.\""
+    );
+    let mut screen = Screen::new(LAPTOP, &scenario, 0);
+    screen.play_until(|screen| screen.text("status-2") == "infra1 votes for infra0");
+
+    screen.seek(400);
+    assert_eq!(screen.text("status-1"), "infra0 leader");
+    assert_eq!(screen.text("server-1"), "S1 term 1 infra0");
+    assert!(screen.text("log-2").ends_with("+infra3"));
+    assert!(screen.part("log-2").accessible_name.contains("infra1"));
+
+    let named: Vec<&str> = screen
+        .all("is-named")
+        .iter()
+        .map(|lane| &*lane.key)
+        .collect();
+    assert_eq!(named, ["lane-4"]);
+}
+
+#[test]
+fn shared_labels_and_names_that_do_not_fit_leave_the_numbers() {
+    let regions =
+        "servers 3; server 1 label \"east\"; server 2 label \"east\"; server 3 label \"west\"";
+    assert_eq!(
+        Screen::new(LAPTOP, regions, 0).text("status-3"),
+        "S3 follower"
+    );
+
+    let wide = "servers 3; server 1 label \"WWWWWWWWWWWWWWWW\"; at 0s campaign 1";
+    let mut screen = Screen::new(PHONE, wide, 0);
+    screen.play_until(|screen| screen.text("status-2") == "votes for S1");
+    screen.seek(200);
+    assert_eq!(screen.text("status-1"), "S1 leader");
+}
+
+#[test]
+fn ordinary_writes_are_whole() {
+    for (size, write, columns) in [
+        (NARROW_FIGURE, "foo=bar", 3),
+        (NARROW_FIGURE, "name=bob", 3),
+        (WIDE_FIGURE, "username=margaret", 2),
+        (WIDE_FIGURE, "MAX_CONN=10000000", 2),
+        (viewport(1_900.0, 900.0), "username=margaret", 4),
+    ] {
+        for settings in [
+            "servers 3",
+            "servers 5; hide terms",
+            "servers 9",
+            "servers 3; log 1: 1 1 1",
+        ] {
+            let scenario = format!("{settings}; at 0s campaign 1; at 200ms write {write} to 1");
+            let mut screen = Screen::new(size, &scenario, 0);
+            let before = screen.painter.window.columns;
+            screen.seek(400);
+
+            let text = screen.text("log-1");
+            let shows_commands = text.contains("no-op") || text.contains('=');
+            assert!(
+                text.contains(write) || !shows_commands,
+                "{scenario}: {text}"
+            );
+            assert!(
+                shows_commands || settings.contains("log"),
+                "{scenario}: {text}"
+            );
+            assert!(before >= columns, "{scenario}: {before} columns");
+        }
+    }
+}
+
+#[test]
+fn the_quorum_is_stated_for_each_kind_of_configuration() {
+    for (lines, expected) in [
+        ("servers 1", "1 voter, quorum 1"),
+        (
+            "servers 5; members 1 2 3 4 learners 5",
+            "4 voters, quorum 3",
+        ),
+        (
+            "servers 5; members 1 2 3 4 5 quorums 4 2",
+            "5 voters, election quorum 4, commit quorum 2",
+        ),
+        (
+            "servers 5; members 1 2 3; option catch-up off; at 200ms reconfigure 1 2 3 4 5 stay",
+            "old: 3 voters, quorum 2 · new: 5 voters, quorum 3",
+        ),
+    ] {
+        let scenario = format!("{lines}; at 0s campaign 1");
+        for size in [NARROW_FIGURE, LAPTOP] {
+            let screen = Screen::new(size, &format!("show quorum; {scenario}"), 500);
+            assert_eq!(screen.text("quorum"), expected);
+        }
+        assert!(Screen::new(LAPTOP, &scenario, 500).all("quorum").is_empty());
+    }
+}
+
+#[test]
+fn a_server_that_is_down_still_says_if_it_is_no_voter() {
+    let scenario = format!(
+        "{LEARNER}; option catch-up off; at 0s crash 4; at 200ms add learner 4; at 400ms add voter 4"
+    );
+    let texts = [100, 300, 500].map(|ms| Screen::new(LAPTOP, &scenario, ms).text("status-4"));
+    assert_eq!(
+        texts,
+        [
+            "infra3 down, non-member",
+            "infra3 down, learner",
+            "infra3 down"
+        ]
+    );
+}
+
+#[test]
+fn without_logs_an_outline_frames_the_servers() {
+    let scenario = "servers 4; hide logs; at 0s say \"These.\" outline 1 2 3";
+    let screen = Screen::new(WIDE_FIGURE, scenario, 1);
+    let left = number(&screen.part("outline-1").markup, "x").unwrap();
+    let layout = &screen.painter.layout;
+    for id in [1, 2, 3].map(ServerId) {
+        assert!(left <= layout.server(id).center.x - layout.radius, "S{id}");
+    }
+}
+
+#[test]
+fn without_a_network_the_servers_stand_in_a_column_beside_wide_logs() {
+    for (size, count) in [(PHONE, 3), (LAPTOP, 7), (viewport(358.0, 200.0), 9)] {
+        let screen = Screen::new(size, &format!("servers {count}; hide network"), 0);
+        let layout = &screen.painter.layout;
+        let x = |id| layout.server(ServerId(id)).center.x;
+        assert!(
+            (1..=count).all(|id| (x(id) - x(1)).abs() < 0.1),
+            "{layout:?}"
+        );
+        assert!(layout.logs_width() > 0.68 * size.width, "{layout:?}");
+    }
+}
+
+#[test]
+fn the_lane_says_why_an_invited_action_is_refused() {
+    for (steps, lane, expected) in [
+        (
+            "add learner 4; then invite add voter 4",
+            1,
+            "infra0 refuses: change in progress",
+        ),
+        (
+            "crash 4; then add learner 4; then after 200ms invite add voter 4",
+            1,
+            "infra0 refuses: infra3 is behind",
+        ),
+        ("invite add voter 2", 1, "infra0 refuses: nothing to change"),
+        ("invite remove 3 by 2", 2, "infra1 refuses: not the leader"),
+        ("invite transfer 4", 1, "infra0 refuses: infra3 is no voter"),
+        ("invite campaign 4", 4, "infra3 refuses: may not lead"),
+    ] {
+        let scenario = format!("{LEARNER}; at 200ms {steps}; then after 1ms say \"Refused.\"");
+        let mut screen = Screen::new(LAPTOP, &scenario, 190);
+        screen.pause_at_caption("Refused");
+        assert_eq!(screen.text(&format!("status-{lane}")), expected, "{steps}");
+    }
+}
+
+#[test]
+fn at_a_caption_no_label_covers_a_log_on_a_short_phone() {
+    let scenario = "servers 5; at 0s campaign 2; when leader say \"Compare the logs.\"";
+    let mut screen = Screen::new(viewport(344.0, 196.0), scenario, 0);
+    screen.play_until(|screen| screen.part("status-2").markup.contains("behind"));
+    screen.pause_at_caption("Compare");
+    for id in 1..=5 {
+        assert_eq!(screen.text(&format!("status-{id}")), format!("S{id}"));
+    }
+}
+
+#[test]
+fn another_painter_continues_with_the_same_lanes_and_scroll_position() {
+    let scenario = "servers 5; client pause 5ms; at 0s campaign 1; at 500ms partition 1 4 | rest; at 510ms heal";
+    let mut screen = Screen::new(viewport(1_400.0, 700.0), scenario, 505);
+    screen.seek(900);
+    screen.painter.scroll_logs(LogScroll::Pages(-1));
+    screen.paint();
+    let shown = (
+        screen.painter.layout.seating.order.clone(),
+        screen.text("log-head"),
+    );
+    assert_ne!(shown.0[1], ServerId(2));
+
+    let scenario = screen.run.world().scenario();
+    screen.painter = Painter::arranged(scenario, &screen.painter.arrangement());
+    screen.viewport = LAPTOP;
+    screen.paint();
+    assert_eq!(
+        (
+            screen.painter.layout.seating.order.clone(),
+            screen.text("log-head")
+        ),
+        shown
+    );
+}
