@@ -127,6 +127,9 @@ impl<'a> Browser<'a> {
         self.session
             .call(|client| client.switch_to_window(second.handle))?;
 
+        // A new tab has the size of the window, in which a narrow layout may hide controls.
+        self.session.apply_device_profile()?;
+
         // The screenshot of a failure shows only the first tab.
         let outcome = self.navigate(url).and_then(|()| steps()).map_err(|error| {
             let page = self.run("return `${innerWidth}x${innerHeight} ${document.body.innerText}`");

@@ -326,6 +326,18 @@ pub(crate) const VIEWS: &[PageView] = &[
         RUN,
         "key('f'); await there('.is-presenting .server')",
     ),
+    view("named-servers", EXPLORE, "open(authored(''), 400000)"),
+    view(
+        "logs-alone",
+        EXPLORE,
+        "open(authored('hide network'), 400000)",
+    ),
+    view(
+        "presented-lesson",
+        EXPLORE,
+        r#"open(authored('at 400ms say "Who leads `next`?" bet leader'), 400000);
+        key('f'); await there('.presenting [data-part=bet]')"#,
+    ),
     view(
         "performance",
         RUN,

@@ -115,3 +115,18 @@ const open = (text, us) => {
   raftworks.pause();
   if (us) raftworks.seekTime(us);
 };
+
+/**
+ * Returns a scenario with the longest names, a long write and the quorum.
+ * @param {string} lines
+ * @returns {string}
+ */
+const authored = (lines) =>
+  [
+    "servers 3",
+    "show quorum",
+    ...[1, 2, 3].map((id) => `server ${id} label "metadata-store-${id}"`),
+    "at 0s campaign 1",
+    "at 200ms write username=margaret to 1",
+    lines,
+  ].join("\n");

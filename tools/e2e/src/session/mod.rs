@@ -137,7 +137,7 @@ impl<'a> WebDriverSession<'a> {
     }
 
     /// Applies the parts of the device profile that can change after startup.
-    fn apply_device_profile(&self) -> TestResult {
+    pub(crate) fn apply_device_profile(&self) -> TestResult {
         match self.kind() {
             BrowserKind::Chromium => self.emulate(self.device),
             BrowserKind::Firefox | BrowserKind::Webkit => {

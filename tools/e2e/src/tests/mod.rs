@@ -20,6 +20,7 @@ mod host_pages;
 mod hostile;
 mod hosting;
 mod labs;
+mod lessons;
 mod loading;
 mod offline;
 mod origins;
@@ -140,6 +141,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     steps::TESTS,
     first_visit::TESTS,
     short_phones::TESTS,
+    lessons::TESTS,
     contents::TESTS,
     challenges::TESTS,
     build::TESTS,

@@ -9,6 +9,7 @@ use super::visibility::findings;
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::server::TestServer;
+use crate::ui_states::perform;
 
 const fn phone_test(
     name: &'static str,
@@ -31,6 +32,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "short_phones_show_the_title_of_a_run",
         "index.html#tab=explore",
         title,
+    ),
+    phone_test(
+        "short_phones_show_the_steps_of_a_failure_in_build",
+        "index.html",
+        build_failure,
+    ),
+    phone_test(
+        "wide_phones_show_every_choice",
+        "learn/leader-election/",
+        choices,
     ),
     phone_test(
         "short_phones_show_the_result_of_a_tapped_attack",
@@ -128,4 +139,36 @@ fn attack_result(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
         Ok(found)
     })?)
+}
+
+/// Returns a finding for each element of `selector` that something else covers or clips.
+fn hidden_elements(browser: &Browser<'_>, selector: &str) -> TestResult<Vec<String>> {
+    browser.wait_for_render()?;
+    let script = r"
+        const all = [...document.querySelectorAll(arguments[0])];
+        const isHidden = (element) => {
+            const { left, width, top, bottom } = element.getBoundingClientRect();
+            const hits = [top + 3, bottom - 3].map((y) => document.elementFromPoint(left + width / 2, y));
+            return !hits.every((hit) => element.contains(hit));
+        };
+        if (all.length < 2) return ['too few elements'];
+        return all.filter(isHidden).map((element) => `${element.textContent} is not in view`);";
+    Ok(texts(&browser.run_with(script, &json!([selector]))?))
+}
+
+fn build_failure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    perform(browser, "await test(3, code.truncating, 'failure')")?;
+    let screens = [(390, 844), (390, 664), (360, 560)];
+    let screens = screens.map(|(width, height)| DeviceProfile::phone(width, height));
+    let steps = ".cause-steps button, .open-step";
+    check_no_findings(&browser.inspect_on(&screens, || hidden_elements(browser, steps))?)
+}
+
+fn choices(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let script = "while (!document.querySelector('[data-part=bet], .choice')) await nextStep()";
+    perform(browser, script)?;
+    let screens = [(915, 356), (932, 370), (844, 340)];
+    let screens = screens.map(|(width, height)| DeviceProfile::phone(width, height));
+    let buttons = "[data-part=bet], .choice";
+    check_no_findings(&browser.inspect_on(&screens, || hidden_elements(browser, buttons))?)
 }
