@@ -89,7 +89,7 @@ fn on_demand(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     let own = visit(browser, server, "learn/leader-election/")?;
     browser.press(&["v"])?;
-    check_split_points(browser, &own, "[data-part=diagram] canvas", &["panels"])?;
+    check_split_points(browser, &own, "[data-part=diagram] canvas", &["sequence"])?;
     browser.press(&["?"])?;
     check_split_points(browser, &own, "dialog[open]", &["dialogs"])
 }
