@@ -39,17 +39,21 @@ pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
 
 /// The result of the user's bet, shown with the caption that decides it.
 #[component]
-pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
+pub fn BetOutcome(UiContext { player, state, .. }: &UiContext) -> Html {
     let outcome = use_player(player, |player, run, _| {
         let replayed = player.read(Playback::replayed_run);
         let run = replayed.as_deref().unwrap_or(run);
         let caption = run.world().caption()?;
         let previous = caption.number.checked_sub(1)?;
-        let bet = player.read(|playback| playback.prompts.bet(previous))?;
-        answer_feedback::bet_outcome(run.world(), bet)
+        let bet = player.read(|playback| playback.prompts.bet(previous));
+        Some((bet, answer_feedback::bet_outcome(run.world(), bet)?))
     });
+    // A remote cannot place a bet, but the audience has made up its mind.
+    let shown = (*outcome)
+        .as_ref()
+        .filter(|(bet, _)| bet.is_some() || state.is_presenting);
     html! {
-        if let Some(outcome) = &*outcome {
+        if let Some((_, outcome)) = shown {
             <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()} data-verbatim="">{ outcome }</p>
         }
     }

@@ -91,6 +91,8 @@ pub(crate) fn use_question(player: &Player) -> Html {
 fn focus_first_choice(container: &NodeRef) {
     if let Some(container) = container.cast::<HtmlElement>()
         && !platform::has_focus_elsewhere(&container)
+        // An audience would take the focus ring for a hint.
+        && container.closest(".presenting") == Ok(None)
         && let Ok(Some(first)) = container.query_selector("button:not(:disabled)")
     {
         platform::focus(&first);

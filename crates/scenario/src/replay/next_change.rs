@@ -72,9 +72,11 @@ impl Run {
         self.next_change_within(now, MAX_WAIT_US)
     }
 
-    /// Like [`Run::next_change`], but waits for up to ten seconds.
-    pub fn next_presented_change(&self, now: Time) -> Time {
-        self.next_change_within(now, MAX_PRESENTED_WAIT_US)
+    /// Like [`Run::next_change`], but waits for up to ten seconds. Also returns whether anything
+    /// changes by then.
+    pub fn next_presented_change(&self, now: Time) -> (Time, bool) {
+        let time = self.next_change_within(now, MAX_PRESENTED_WAIT_US);
+        (time, time < now.after_us(MAX_PRESENTED_WAIT_US))
     }
 
     /// Returns the time of the last change before `now`, or else the earliest time that the search

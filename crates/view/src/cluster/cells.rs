@@ -11,8 +11,7 @@ use super::geometry::RoundedBox;
 use super::layout::TWO_LINE_HEIGHT;
 use super::text::{self, MIN_FONT, TextBox};
 use super::{classes, translate};
-use crate::describe::SHORT_KEY_CHARS;
-use crate::markup::shorten;
+use crate::describe::shorten_in_cell;
 use crate::markup::svg::{Drawing, Point, polyline};
 use crate::markup::term_colors::term_class;
 use crate::server_names::ServerNames;
@@ -258,15 +257,12 @@ impl CellStyle {
     }
 }
 
-/// Draws a command whole if a smaller font allows it. Otherwise the key gives way first, because
-/// the value tells two writes apart.
+/// Draws a command whole if a smaller font allows it, and otherwise as much of it as fits.
 fn draw_command(drawing: &mut Drawing, line: TextBox, class: &str, text: &str) {
     let smaller = line.shrunk_to_fit(text);
-    match text.split_once('=') {
-        Some((key, value)) if !smaller.fits(text) => {
-            let short = [&shorten(key, SHORT_KEY_CHARS), "=", value].concat();
-            smaller.draw(drawing, class, &short);
-        }
-        _ => smaller.draw(drawing, class, text),
-    }
+    let mut shortened = (0..=text.chars().count())
+        .rev()
+        .map(|chars| shorten_in_cell(text, chars));
+    let fitting = shortened.find(|short| smaller.fits(short));
+    smaller.draw(drawing, class, &fitting.unwrap_or_default());
 }

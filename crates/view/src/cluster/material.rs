@@ -4,8 +4,7 @@
 use raftworks_scenario::{Details, Directive, Scenario};
 
 use super::text;
-use crate::describe::MAX_CELL_CHARS;
-use crate::markup::shorten;
+use crate::describe::{MAX_CELL_CHARS, shorten_in_cell};
 use crate::server_names::{ServerNames, written_pairs};
 
 /// The width of a write that fits into any cell, such as `x=10`, in ems.
@@ -34,7 +33,7 @@ impl Material {
         }
 
         let widest = written_pairs(scenario)
-            .map(|pair| text::width(&shorten(&pair.join("="), MAX_CELL_CHARS), 1.0))
+            .map(|pair| text::width(&shorten_in_cell(&pair.join("="), MAX_CELL_CHARS), 1.0))
             .fold(0.0, f64::max);
         let mut logs = scenario.cluster.logs.iter();
         Material {

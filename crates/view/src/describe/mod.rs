@@ -60,7 +60,9 @@ pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
     cell_text,
 };
-pub(crate) use words::{MAX_CELL_CHARS, SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts};
+pub(crate) use words::{
+    MAX_CELL_CHARS, SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts, shorten_in_cell,
+};
 
 /// The rate of a clock that does not drift.
 pub(crate) const STEADY_PERMILLE: u32 = 1_000;

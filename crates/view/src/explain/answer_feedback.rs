@@ -46,9 +46,9 @@ pub fn choice_note(is_chosen: bool, is_correct: bool) -> &'static str {
     }
 }
 
-/// Describes the outcome of the user's bet on server `bet`, and explains it if the bet is lost.
+/// Describes the outcome of the user's bet on server `bet`, and explains it unless the bet is won.
 /// Returns `None` unless the current caption decides a bet.
-pub fn bet_outcome(world: &ScenarioWorld, bet: ServerId) -> Option<String> {
+pub fn bet_outcome(world: &ScenarioWorld, bet: Option<ServerId>) -> Option<String> {
     let caption = world.caption()?;
     let (last, others) = caption.winners.split_last()?;
     let others: Vec<String> = others.iter().map(|id| format!("S{id}")).collect();
@@ -59,11 +59,14 @@ pub fn bet_outcome(world: &ScenarioWorld, bet: ServerId) -> Option<String> {
     };
 
     let names = ServerNames::of(world.scenario());
-    if caption.winners.contains(&bet) {
+    if bet.is_some_and(|bet| caption.winners.contains(&bet)) {
         return Some(names.apply(&t!("player-bet-won", answer)));
     }
 
-    let mut outcome = names.apply(&t!("player-bet-lost", bet, answer));
+    let mut outcome = names.apply(&match bet {
+        Some(bet) => t!("player-bet-lost", bet, answer),
+        None => answer,
+    });
     if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
         outcome.push(' ');
         outcome.push_str(&emphasis::plain(explanation));
@@ -77,7 +80,7 @@ mod tests {
 
     fn outcome(bet: &str, choice: u64) -> Option<String> {
         let run = crate::run_of(&format!("at 0s say \"A\" {bet}\nthen say \"B\"\n"), 1_000);
-        bet_outcome(run.world(), ServerId(choice))
+        bet_outcome(run.world(), Some(ServerId(choice)))
     }
 
     #[test]

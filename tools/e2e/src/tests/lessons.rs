@@ -106,6 +106,10 @@ fn lecture(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, ".headline", "It votes already.")?;
 
     perform(browser, "key('f'); await there('.explore .toolbar')")?;
+    open(browser, LECTURE, 1, "key('f'); await there('.presenting')")?;
+    press_remote(browser, "PageDown")?;
+    wait_for_text(browser, "[data-part=outcome]", "S5")?;
+    perform(browser, "key('f'); await there('.explore .toolbar')")?;
     perform(
         browser,
         "open('servers 3'); key('f'); await there('.is-presenting .toolbar')",

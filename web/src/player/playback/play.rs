@@ -160,8 +160,11 @@ impl Playback {
         {
             return self.skip();
         }
-        let change = self.run.next_presented_change(self.pacer.now());
-        self.play_to(Stop::Time(change));
+        // A lesson stays at its last caption unless there is more to see.
+        let (time, has_changed) = self.run.next_presented_change(self.pacer.now());
+        if has_changed || self.step_position().number == 0 {
+            self.play_to(Stop::Time(time));
+        }
     }
 
     /// Pauses at the last change before the playhead.

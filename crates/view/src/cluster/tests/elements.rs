@@ -381,7 +381,17 @@ fn writes_to_a_long_key_can_be_told_apart() {
     screen.act("write accountbalance=25");
     screen.seek(900);
     let log = screen.text("log-1");
-    assert!(log.ends_with("1 a…=10 1 a…=25"), "{log}");
+    assert!(
+        log.contains("ance=10 1 a…") && log.ends_with("ance=25"),
+        "{log}"
+    );
+
+    let log =
+        after("write redis/config/minconns=1; then write redis/config/maxconns=25").text("log-1");
+    assert!(
+        log.ends_with("1 r…nfig/minconns=1 1 r…fig/maxconns=25"),
+        "{log}"
+    );
 }
 
 #[test]

@@ -41,7 +41,7 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             if !world.is_manual_client(command.client()) || is_filler(entry, command) {
                 return String::new();
             }
-            short_command_text(command, MAX_CELL_CHARS)
+            shorten_in_cell(&command_text(command), MAX_CELL_CHARS)
         }
         Payload::Configuration(_) => match Change::of(world, entry) {
             Change::AddLearner(server) | Change::AddVoter(server) => format!("+S{server}"),
@@ -52,6 +52,25 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             Change::LeaveJoint | Change::Other => t!("cell-configuration").to_owned(),
         },
     }
+}
+
+/// Shortens the `text` of a cell. A key keeps its initial and its end, which tell paths and
+/// numbered keys apart. The value keeps at least half of the room.
+pub(crate) fn shorten_in_cell(text: &str, max_chars: usize) -> String {
+    let Some((key, value)) = text.split_once('=') else {
+        return shorten(text, max_chars);
+    };
+    let letters: Vec<char> = key.chars().collect();
+    let for_value = value.chars().count().min(max_chars / 2);
+    let for_key = max_chars.saturating_sub(for_value + 1).max(SHORT_KEY_CHARS);
+    if letters.len() <= for_key {
+        return shorten(text, max_chars);
+    }
+
+    let end: String = letters[letters.len() + SHORT_KEY_CHARS - for_key..]
+        .iter()
+        .collect();
+    shorten(&format!("{}…{end}={value}", letters[0]), max_chars)
 }
 
 /// Shortens a command. The key gives way first, because the value tells two writes apart.

@@ -98,10 +98,11 @@ fn sent<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a InFlightMessage> {
 /// Returns whether `text` is `full`, or its beginning and an ellipsis. A write may also have a
 /// shortened key.
 fn abbreviates(text: &str, full: &str) -> bool {
-    if let (Some((initial, short)), Some((key, value))) =
-        (text.split_once("…="), full.split_once('='))
+    if let (Some((short_key, short)), Some((key, value))) =
+        (text.split_once('='), full.split_once('='))
+        && let Some((initial, end)) = short_key.split_once('…')
     {
-        return key.starts_with(initial) && abbreviates(short, value);
+        return key.starts_with(initial) && key.ends_with(end) && abbreviates(short, value);
     }
     text == full
         || text
