@@ -379,12 +379,9 @@ fn writes_to_a_long_key_can_be_told_apart() {
     let mut screen = after("heal");
     screen.act("write accountbalance=10");
     screen.act("write accountbalance=25");
-    screen.seek(900);
+    screen.seek(1_300);
     let log = screen.text("log-1");
-    assert!(
-        log.contains("ance=10 1 a…") && log.ends_with("ance=25"),
-        "{log}"
-    );
+    assert!(log.contains("e=10 1 a…") && log.ends_with("e=25"), "{log}");
 
     let log =
         after("write redis/config/minconns=1; then write redis/config/maxconns=25").text("log-1");

@@ -439,14 +439,13 @@ fn a_rejected_forgery_is_not_blamed_for_a_violation() {
 
 #[test]
 fn the_votes_of_an_attacker_are_drawn() {
-    let attacks = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/attacks");
     for (attack, expected) in [
         ("double-vote", "second vote"),
         ("forge-votes", "forged vote"),
         ("redirect-vote", "redirected vote"),
     ] {
-        let text = std::fs::read_to_string(attacks.join(format!("{attack}.raft"))).unwrap();
-        let run = run_of(&text, 1_000_000);
+        let text = raftworks_builtin_scenarios::ATTACKS.get(attack).unwrap();
+        let run = run_of(text, 1_000_000);
         let found = find_counterexample(&run).unwrap();
         let marks = found.highlights_at(found.failed_at() + 1).unwrap();
 
