@@ -212,12 +212,15 @@ async fn editing_a_scenario_keeps_the_presentation() {
     page.click("Events").await;
     Route::Editor.follow(&page, Destination::Scenario).await;
 
+    // The user's own scenario has captions, so its panel waits until the presentation ends.
     let kept = [
         ".is-presenting",
         "[data-panel=events]",
         "[data-part=diagram]",
     ];
-    assert_eq!(kept.map(|selector| page.count(selector)), [1; 3]);
+    assert_eq!(kept.map(|selector| page.count(selector)), [1, 0, 1]);
+    page.press("f").await;
+    assert_eq!(kept.map(|selector| page.count(selector)), [0, 1, 1]);
 }
 
 mod slow {
