@@ -84,7 +84,7 @@ enum Command {
         "run --list",
         "run leader-crash",
         "run --seed 7 --explain leader-crash",
-        "run leader-crash -- python3 adapter.py",
+        "run slow-disk -- python3 adapter.py",
     ))]
     Run(run::RunArguments),
     /// Format scenario files, and list their errors
