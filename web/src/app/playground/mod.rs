@@ -35,16 +35,15 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let dropped = use_dropped_file();
     use_url_sync(ui);
 
-    let kind = *use_view_model(
+    // A caption that is added or undone changes the layout of a presentation too.
+    let (kind, _) = *use_view_model(
         player,
         UpdateRate::EveryFrame,
         player.clone(),
-        |player, run, _| LayoutKind::of(player, run),
+        |player, run, _| (LayoutKind::of(player, run), player.has_own_captions()),
     );
     let is_challenge = kind == LayoutKind::Challenge;
     let is_recording = player.shows_recording();
-    // A caption that is added or undone changes the layout of a presentation.
-    use_player(player, |player, _, _| player.has_own_captions());
 
     let failures = use_failures_module(ui, is_recording, is_challenge);
     let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
