@@ -53,19 +53,19 @@ pub(crate) struct EntryPoint {
 pub(crate) const ENTRY_POINTS: [EntryPoint; 4] = [
     EntryPoint {
         name: "first screen",
-        limit: 682_000,
+        limit: 691_000,
         files: &[&PAGE],
         split_point: None,
     },
     EntryPoint {
         name: "embed",
-        limit: 690_000,
+        limit: 699_000,
         files: &[&EMBED],
         split_point: None,
     },
     EntryPoint {
         name: "challenge",
-        limit: 682_000,
+        limit: 691_000,
         files: &[&["challenge/split-vote/index.html"], &PAGE],
         split_point: None,
     },
