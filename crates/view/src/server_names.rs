@@ -1,7 +1,7 @@
 //! The names that an author has given to the servers.
 //!
 //! Text is generated with numbers, as in "S1 votes for S2", and gets the names just before it is
-//! shown. Whoever shows it can thus keep the numbers where the names do not fit.
+//! shown. Each view can thus keep the numbers where the names do not fit.
 
 use raftworks_scenario::Scenario;
 use raftworks_sim::{Action, ServerId};

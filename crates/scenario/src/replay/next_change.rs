@@ -8,7 +8,7 @@ use crate::{GoalCondition, Run, ScenarioWorld, SetbackHit};
 
 /// The longest time to wait for a change, in microseconds.
 const MAX_WAIT_US: u64 = 200_000;
-/// The same limit for a presentation, in which every press should show something.
+/// The longest time to wait in a presentation, where every press should show something.
 const MAX_PRESENTED_WAIT_US: u64 = 10_000_000;
 /// The most events to simulate in one search, or in the preparation of a challenge.
 const MAX_EVENTS: u64 = 50_000;

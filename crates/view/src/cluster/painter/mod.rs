@@ -54,8 +54,8 @@ pub struct Painter {
     reusable: Vec<Item>,
 }
 
-/// What a picture owes to its history rather than to the state of the run: the order of the lanes,
-/// and the part of the logs that the user has scrolled to.
+/// The order of the lanes and the scroll position of the logs. They depend on a picture's history,
+/// not only on the state of the run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Arrangement {
     seating: Seating,
