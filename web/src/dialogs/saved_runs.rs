@@ -15,7 +15,7 @@ use crate::panels::saved_runs::{ListedRuns, details, title, use_listed_runs};
 use crate::platform;
 use crate::player::{Header, MAX_MEGABYTES, MAX_NAME_CHARS, Player};
 
-/// Number of rows that one frame adds, so that a long list opens as quickly as a short one.
+/// Number of rows that one frame adds, so that the first rows of a long list appear at once.
 const ROWS_PER_FRAME: usize = 25;
 
 /// The runs that wait for room, and then the saved ones.

@@ -63,8 +63,8 @@ impl VisibleState {
 
 impl Run {
     /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log,
-    /// a commit index or a link, a response to a client, a violation, a goal or a setback. After 200 ms or too many
-    /// events without a change, returns the time that the search has reached.
+    /// a commit index or a link, a response to a client, a violation, a goal or a setback. After
+    /// 200 ms or too many events without a change, returns the time that the search has reached.
     ///
     /// If the next goal of a challenge is a period without a leader, the search covers that period
     /// and ignores failed elections.
@@ -72,8 +72,8 @@ impl Run {
         self.next_change_within(now, MAX_WAIT_US)
     }
 
-    /// Like [`Run::next_change`], but waits for up to ten seconds. Also returns whether anything
-    /// changes by then.
+    /// Like [`Run::next_change`], but waits for up to ten seconds. Also returns whether the
+    /// search ended sooner, at a change or at its limit on events.
     pub fn next_presented_change(&self, now: Time) -> (Time, bool) {
         let time = self.next_change_within(now, MAX_PRESENTED_WAIT_US);
         (time, time < now.after_us(MAX_PRESENTED_WAIT_US))

@@ -265,7 +265,7 @@ fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
     ])
 }
 
-/// Returns whether a tag would only crowd the picture, because the server's lane has its name.
+/// Returns whether to leave a name to the server's lane, because a tag would crowd the picture.
 fn is_name_needless(layout: &Layout, id: ServerId) -> bool {
     let Some(name) = layout.material.names.get(id) else {
         return false;

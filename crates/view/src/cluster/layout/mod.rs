@@ -226,7 +226,7 @@ impl Layout {
         let network_width = if !has_network {
             column::width(width, pitch, font)
         } else if presents_long_logs {
-            // A phone has no room to spare.
+            // The servers keep the room that they have on a phone.
             (SMALL_NETWORK_SHARE * width).max(MIN_NETWORK_SHARE * width.min(MAX_PHONE_WIDTH))
         } else if material.long_write_ems.is_some() {
             MIN_NETWORK_SHARE * width
