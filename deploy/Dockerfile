@@ -1,5 +1,5 @@
 # Build from the root of the repository:
-#   docker build --file deploy/Dockerfile --tag raftworks:0.1.0 .
+#   docker build --file deploy/Dockerfile --tag raftworks:0.2.0 .
 FROM rust:1-bookworm AS build
 WORKDIR /src
 COPY . .

@@ -24,7 +24,7 @@ spec:
         fsGroup: 65534
       containers:
         - name: fuzz
-          image: raftworks:0.1.0 # Replace with the image in your registry.
+          image: raftworks:0.2.0 # Replace with the image in your registry.
           workingDir: /results
           env:
             - { name: SEEDS_PER_TASK, value: "1000000" }

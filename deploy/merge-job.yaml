@@ -11,7 +11,7 @@ spec:
         fsGroup: 65534
       containers:
         - name: merge
-          image: raftworks:0.1.0 # Replace with the image in your registry.
+          image: raftworks:0.2.0 # Replace with the image in your registry.
           workingDir: /results
           env:
             - { name: SEEDS, value: "0..100000000" }
