@@ -8,7 +8,7 @@ use raftworks_sim::{Action, EventKind, Rule, Rules, Setting, Time};
 use super::counterexample::{
     Counterexample, CounterexampleStep, failure_event, find_counterexample, story,
 };
-use crate::scenarios::rule_examples::example;
+use crate::scenarios::rule_examples::{example, has_same_script};
 use crate::timeline::{Pacer, Plan, Progress, Stop};
 
 /// Maximum screen time of a story at 1×.
@@ -164,14 +164,7 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
 }
 
 fn has_same_story(example: &Scenario, run: &Run) -> bool {
-    // A link has the scenario as it is printed, where the steps are on other lines.
-    let lines = |scenario: &Scenario| -> Vec<String> {
-        scenario.steps.iter().map(ToString::to_string).collect()
-    };
-    let shown = run.scenario();
-    example.cluster == shown.cluster
-        && example.links == shown.links
-        && lines(example) == lines(shown)
+    has_same_script(example, run.scenario())
         && example.seed == run.seed()
         && run.actions().is_empty()
 }

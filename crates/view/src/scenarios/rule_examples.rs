@@ -2,6 +2,7 @@
 //! rule is disabled.
 
 use raftworks_builtin_scenarios::RULES;
+use raftworks_scenario::Scenario;
 use raftworks_sim::Rule;
 
 /// Returns the scenario that fails when `rule` is disabled.
@@ -10,10 +11,19 @@ pub fn example(rule: Rule) -> &'static str {
     RULES.get(rule.name()).unwrap_or_default()
 }
 
+/// Returns whether two scenarios have the same settings and steps, whatever their titles and seeds.
+pub(crate) fn has_same_script(example: &Scenario, other: &Scenario) -> bool {
+    // A link has the scenario as it is printed, where the steps are on other lines.
+    let lines = |scenario: &Scenario| -> Vec<String> {
+        scenario.steps.iter().map(ToString::to_string).collect()
+    };
+    example.cluster == other.cluster
+        && example.links == other.links
+        && lines(example) == lines(other)
+}
+
 #[cfg(test)]
 mod tests {
-    use raftworks_scenario::Scenario;
-
     use super::*;
 
     #[test]

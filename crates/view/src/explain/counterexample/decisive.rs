@@ -13,21 +13,24 @@ use raftworks_check::Violation;
 use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{Action, Rule, Setting};
 
-use crate::scenarios::rule_examples::example;
+use crate::scenarios::rule_examples::{example, has_same_script};
 
 /// How long past the original violation a replay must keep the property. Enabling a rule can merely
 /// delay the violation, for example when a vote has to wait for a disk write.
 pub(super) const GRACE_PERIOD_US: u64 = 500_000;
 
-/// Returns the disabled rule whose example `run` plays, if there is one.
+/// Returns the disabled rule whose example `run` plays, if there is one. Other rules may be disabled
+/// too.
 pub(super) fn demonstrated_rule(run: &Run) -> Option<Rule> {
+    let shown = run.scenario();
+    let is_shown = |mut example: Scenario| {
+        example.cluster.options.rules = shown.cluster.options.rules;
+        has_same_script(&example, shown)
+    };
     run.latest()
         .ever_disabled_rules()
         .into_iter()
-        .find(|&rule| {
-            Scenario::parse(example(rule))
-                .is_ok_and(|example| example.title == run.scenario().title)
-        })
+        .find(|&rule| Scenario::parse(example(rule)).is_ok_and(is_shown))
 }
 
 /// Returns the rule whose example `run` plays, and the event that breaks it. Returns `None` for any

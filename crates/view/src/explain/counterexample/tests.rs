@@ -288,11 +288,23 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
 }
 
 #[test]
+fn an_example_is_recognized_by_its_content_and_not_by_its_title() {
+    let rule = Rule::find("one-vote").unwrap();
+    for (old, new, expected) in [
+        ("A double vote", "My own vote", Some(rule)),
+        ("latency 10ms", "latency 11ms", None),
+        ("at 10ms timeout 3", "at 11ms timeout 3", None),
+    ] {
+        assert!(example(rule).contains(old), "{old}");
+        let run = run_of(&example(rule).replace(old, new), 1_000_000);
+        assert_eq!(decisive::demonstrated_rule(&run), expected, "{new}");
+    }
+}
+
+#[test]
 fn outside_its_example_a_disabled_rule_is_named_but_no_step_is_blamed_on_it() {
-    let mut scenario = Scenario::parse(example(Rule::find("one-vote").unwrap())).unwrap();
-    "My own scenario".clone_into(&mut scenario.title);
-    let counterexample =
-        find_counterexample(&run_of(&scenario.to_string(), scenario.until.0)).unwrap();
+    let text = example(Rule::find("one-vote").unwrap()).replace("latency 10ms", "latency 11ms");
+    let counterexample = find_counterexample(&run_of(&text, 1_000_000)).unwrap();
 
     let named = counterexample
         .assumptions
