@@ -66,6 +66,12 @@ async fn the_search_finds_a_rule_by_plain_words() {
         ("double voting", "save-vote"),
         ("reads are stale", "confirm-reads"),
         ("write is lost", "commit-majority"),
+        ("lose data", "commit-majority"),
+        ("losing writes", "commit-own-term"),
+        (
+            "what if the leader commits without a majority",
+            "commit-majority",
+        ),
         ("random timeout", "random-timeouts"),
         ("retries", "apply-once"),
         ("commit-own-term", "commit-own-term"),

@@ -5,7 +5,7 @@ use raftworks_view::describe;
 
 /// Words that a question may contain without narrowing it to some rules.
 const FILLER: &str =
-    "a an are be can could do does how i if in is it node nodes of the to what when why";
+    "a an are be can could do does how i if in is it node nodes of the to what when why without";
 
 /// Shortest part of a word that is left when its ending is removed.
 const MIN_STEM_LENGTH: usize = 3;
@@ -25,6 +25,10 @@ pub(super) fn matches(rule: Rule, query: &str) -> bool {
 }
 
 fn stem(word: &str) -> &str {
+    // The rules say "lost write" and "data loss".
+    if matches!(word, "lose" | "loses" | "losing" | "lost" | "loss") {
+        return " los";
+    }
     for ending in ["ing", "ies", "ed", "es", "s"] {
         if let Some(stem) = word.strip_suffix(ending)
             && stem.len() >= MIN_STEM_LENGTH
