@@ -9,7 +9,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::install::prerequisites::{GO, PROTOC, require};
 use crate::install::tools;
-use crate::process::{cargo, command, output, run};
+use crate::process::{cargo, command, run};
 use crate::workspace::target;
 
 const CURRENT: &str = "adapters";
@@ -45,13 +45,13 @@ pub(crate) fn test_clients() -> TaskResult {
 
 /// Tests that `raftworks go` finds one planted bug.
 pub(crate) fn go_quick() -> TaskResult {
-    require_recent_go()?;
+    require(&[GO])?;
     run_ignored_cli_tests("go::quick::")
 }
 
 /// Tests the rest of `raftworks go`, with each supported release of Go, and the adapter that uses it.
 pub(crate) fn go_full() -> TaskResult {
-    require_recent_go()?;
+    require(&[GO])?;
     let mut patch = cargo(&["test", "--workspace", "--quiet", "--lib"]);
     run(patch.args(["--", "--ignored", "patch::"]))?;
     run_ignored_cli_tests("go::full::")?;
@@ -60,22 +60,12 @@ pub(crate) fn go_full() -> TaskResult {
 
 /// Runs the ignored Go tests whose name contains `filter`, with an optimized CLI.
 pub(crate) fn run_go_tests_optimized(filter: &str) -> TaskResult {
-    require_recent_go()?;
+    require(&[GO])?;
 
     let mut test = cargo(&["test", "--release", "--package", "raftworks"]);
     test.args(["--test", "all"]);
     // The benchmark measures time, so it must not compete for a CPU core.
     run(test.args(["--", "--ignored", "--nocapture", "--test-threads=1", filter]))
-}
-
-/// Requires a release of Go that can download others. The package in Debian 12 is too old.
-fn require_recent_go() -> TaskResult {
-    require(&[GO])?;
-    let setting = output(command("go").args(["env", "GOTOOLCHAIN"]));
-    if setting.is_none_or(|setting| setting.trim().is_empty()) {
-        return Err("Go 1.27 or later is needed; see https://go.dev/doc/install".to_owned());
-    }
-    Ok(())
 }
 
 /// Tests the adapter for PySyncObj, and reproduces its known bugs with and without the simulator.

@@ -4,10 +4,11 @@
 //! - [`tools`]: build tools and Rust components.
 //! - [`pinned`]: the tools of the quick start, built with our own lock file.
 //! - [`trunk`]: downloads of released binaries, verified by checksum.
-//! - [`prerequisites`]: programs that must come from the system.
+//! - [`prerequisites`]: programs that must come from the system, including [`languages`].
 //! - [`browsers`]: browsers and their drivers for the end-to-end tests.
 
 pub(crate) mod browsers;
+mod languages;
 pub(crate) mod pinned;
 pub(crate) mod prerequisites;
 pub(crate) mod tools;

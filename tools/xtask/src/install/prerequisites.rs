@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::languages::{self, Language};
 use crate::TaskResult;
 use crate::process::{command, output, run};
 
@@ -21,6 +22,8 @@ pub(crate) enum Prerequisite {
         /// Installation instructions for macOS.
         macos_help: &'static str,
     },
+    /// A recent release of a language.
+    Language(Language),
     /// The part of Python that creates virtual environments, which Debian packages separately.
     PythonVenv,
     /// [`REFERENCE_RUST_VERSION`] as the active compiler.
@@ -28,9 +31,10 @@ pub(crate) enum Prerequisite {
 }
 
 pub(crate) const GIT: Prerequisite = program(&["git"], "git", "run `xcode-select --install`");
-pub(crate) const NPM: Prerequisite = program(&["npm", "npm.cmd"], "npm", "run `brew install node`");
-pub(crate) const PYTHON: Prerequisite =
-    program(&["python3"], "python3", "run `brew install python`");
+pub(crate) const GO: Prerequisite = Prerequisite::Language(languages::GO);
+/// Node.js, which comes with npm.
+pub(crate) const NPM: Prerequisite = Prerequisite::Language(languages::NODE);
+pub(crate) const PYTHON: Prerequisite = Prerequisite::Language(languages::PYTHON);
 
 /// Chromium or Chrome, in the places where its driver looks for it.
 pub(crate) const CHROMIUM: Prerequisite = program(
@@ -62,7 +66,6 @@ pub(crate) const FIREFOX: Prerequisite = program(
 pub(crate) const WEBKIT_DRIVER: Prerequisite =
     linux_only(&["WebKitWebDriver"], "webkit2gtk-driver");
 pub(crate) const XVFB: Prerequisite = linux_only(&["Xvfb"], "xvfb");
-pub(crate) const GO: Prerequisite = program(&["go"], "golang-go", "run `brew install go`");
 /// The Protocol Buffers compiler, which the build script of `sailing-proto` runs.
 pub(crate) const PROTOC: Prerequisite = program(
     &["protoc"],
@@ -119,8 +122,10 @@ impl Prerequisite {
     fn debian_package(self) -> Option<&'static str> {
         match self {
             Prerequisite::File { debian_package, .. } => Some(debian_package),
-            Prerequisite::PythonVenv => Some("python3-venv"),
-            Prerequisite::ReferenceRust => None,
+            // Debian's `python3-venv` would bring its own Python.
+            Prerequisite::Language(_) | Prerequisite::PythonVenv | Prerequisite::ReferenceRust => {
+                None
+            }
         }
     }
 }
@@ -200,7 +205,10 @@ impl Host {
             Prerequisite::File {
                 paths, macos_help, ..
             } => (paths[0], macos_help),
-            Prerequisite::PythonVenv => ("Python's venv module", "run `brew install python`"),
+            Prerequisite::Language(language) => return language.instruction(),
+            Prerequisite::PythonVenv => {
+                return "Python's venv module is missing; install it for the `python3` in your PATH".to_owned();
+            }
             Prerequisite::ReferenceRust => {
                 let version = REFERENCE_RUST_VERSION;
                 return format!(
@@ -224,6 +232,7 @@ impl Host {
     pub(crate) fn has(&self, prerequisite: Prerequisite) -> bool {
         match prerequisite {
             Prerequisite::File { paths, .. } => self.find(paths).is_some(),
+            Prerequisite::Language(language) => language.is_installed(),
             Prerequisite::PythonVenv => {
                 output(command("python3").args(["-c", "import ensurepip"])).is_some()
             }
@@ -299,6 +308,14 @@ mod tests {
         assert!(action.contains(&format!("default: \"{REFERENCE_RUST_VERSION}\"")));
         let script = include_str!("../../../../.ci/run");
         assert!(script.contains(&format!("rust={REFERENCE_RUST_VERSION}\n")));
+    }
+
+    #[test]
+    fn no_language_comes_from_debian() {
+        for language in [GO, NPM, PYTHON, Prerequisite::PythonVenv] {
+            assert_eq!(language.debian_package(), None);
+            assert!(!Host::current().instructions(&[language]).contains("apt"));
+        }
     }
 
     #[test]
