@@ -23,20 +23,15 @@ jobs:
       && github.event.workflow_run.head_sha == github.sha)
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    # A run that `workflow_run` starts cannot save a cache, so it restores the tools of test.yml.
+    container:
+      image: rust:bookworm
     permissions:
       contents: read
       pages: read
     steps:
       - uses: actions/checkout@v6
-      - uses: ./.github/actions/rust
-      - uses: actions/cache@v5
-        with:
-          path: ~/.cache/raftworks
-          key: site-tools-${{ hashFiles('Cargo.toml', 'tools/xtask/src/**') }}
-          restore-keys: site-tools-
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 26
+      - uses: ./.github/actions/test-tools
       - uses: actions/configure-pages@v6
         id: pages
       # Add --with-findings only after the steps in RELEASING.md.

@@ -142,9 +142,9 @@ jobs:
           merge-multiple: true
       - run: sha256sum -- *.tar.gz *.tgz > SHA256SUMS
       - name: Create the release
+        # An immutable release takes no files once it is published.
         run: |
-          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md."
-          gh release upload "$GITHUB_REF_NAME" --clobber ./*
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." ./*
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

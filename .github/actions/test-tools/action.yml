@@ -10,7 +10,13 @@ runs:
     - name: Let Git read the checkout, which belongs to another user
       shell: bash
       run: git config --global --add safe.directory '*'
-    - uses: actions/setup-python@v6
+    # The builds of actions/setup-python are for Ubuntu, and need a newer glibc than Debian's.
+    - uses: astral-sh/setup-uv@v7
+    - name: Install the Python that .python-version names
+      shell: bash
+      run: |
+        uv python install
+        dirname "$(uv python find --managed-python)" >> "$GITHUB_PATH"
     - uses: ./.github/actions/rust
     - uses: actions/setup-node@v6
       with:
