@@ -118,6 +118,8 @@ async function boot() {
     ]);
     await program.default({ module_or_path: bytes });
   } catch (error) {
+    // reload.js checks whether a deployment has removed the files.
+    dispatchEvent(new Event("raftworks:retry"));
     if (isPage) addEventListener("online", () => location.reload(), { once: true });
 
     // The guard reports panics.
@@ -129,60 +131,24 @@ async function boot() {
   }
 }
 
-// `cargo xtask build` replaces this with a hash of the playground's files.
-const BUILD = "build-unknown";
-let isCheckingVersion = false;
-
-// Reloads the page if the host now has another build. The URL restores the run.
-async function reloadIfOutdated({ type }) {
-  if (isCheckingVersion) return;
-  isCheckingVersion = true;
-
-  try {
-    const response = await fetch(import.meta.url, { cache: "no-store" });
-    if (!response.ok || (await response.text()).includes(BUILD)) return;
-
-    // A reload alone would take the old scripts and styles from the HTTP cache.
-    const files = new Set(performance.getEntriesByType("resource").map(({ name }) => name));
-    await Promise.allSettled(
-      [...files].map(async (url) => (await fetch(url, { cache: "reload" })).blob()),
-    );
-
-    // The URL follows a change of tab with a delay.
-    if (type === "raftworks:build" && !location.hash.includes("tab=build"))
-      history.replaceState(null, "", "#tab=build");
-    location.reload();
-  } catch {
-    // The connection is lost, which the playground reports itself.
-  } finally {
-    isCheckingVersion = false;
-  }
-}
-
-// After a deployment, the modules that this page has not loaded yet are gone, and a new worker of
-// the Build tab would run another version than the page.
-if (isPage) {
-  addEventListener("raftworks:retry", reloadIfOutdated);
-  addEventListener("raftworks:build", reloadIfOutdated);
-}
-
 // Browsers do not retry a failed import, so each failure changes the URL.
 let offlineUrl = "./offline/dialog.js?";
 
 async function useOffline() {
   try {
-    (await import(offlineUrl)).open(BUILD);
+    (await import(offlineUrl)).open();
   } catch {
     offlineUrl += "1";
-    alert("The offline copy could not be loaded. Check your connection.");
+    const detail = () => alert("The offline copy could not be loaded. Check your connection.");
+    dispatchEvent(new CustomEvent("raftworks:retry", { detail }));
   }
 }
 
 // The controller may belong to a folder above this one.
 async function connectOfflineCopy() {
-  const worker = new URL("offline-worker.js", import.meta.url).href;
+  const worker = new URL("../offline-worker.js", import.meta.url).href;
   if (navigator.serviceWorker.controller?.scriptURL === worker)
-    (await import(offlineUrl)).connect(BUILD);
+    (await import(offlineUrl)).connect();
 }
 
 boot();

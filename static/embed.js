@@ -6,11 +6,6 @@
   const PROTOCOL = 1;
   /** A change of the width by at most this much may be only the page's scrollbar. */
   const SCROLLBAR_PX = 24;
-  const MAIN_MODULE = "raftworks-web_bg.wasm";
-  /** The generated script that names the lazy modules. */
-  const LOADER = "lazy-modules.js";
-  /** `cargo xtask build` replaces this text with a hash of the playground's files. */
-  const BUILD = "build-unknown";
 
   const root = document.documentElement;
   const isSandboxed = root.dataset.modules === "element";
@@ -25,15 +20,12 @@
     parent.postMessage({ raftworks: PROTOCOL, ...message }, "*", ports);
   const emit = (event, detail) => post({ event, detail });
 
-  const folder = new URL(".", document.currentScript.src).href;
+  /** The player's folder, which holds the build folder. */
+  const folder = new URL("..", document.currentScript.src).href;
   const fetchDirectly = fetch.bind(window);
-  /** The lazy modules that this frame has requested. */
-  const lazyModules = new Set();
 
   /** Asks the element for a module. Resolves to its bytes, or to null. */
-  function requestModule(name) {
-    // The main module has no hash in its name, and a cached one may not match this frame's scripts.
-    const module = isSandboxed && name === MAIN_MODULE ? `${name}?${BUILD}` : name;
+  function requestModule(module) {
     const { port1, port2 } = new MessageChannel();
     post({ module }, [port2]);
     return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
@@ -47,7 +39,6 @@
     if (!url.startsWith(folder) || !url.endsWith(".wasm")) return fetchDirectly(resource, options);
 
     const name = url.slice(folder.length);
-    if (name !== MAIN_MODULE) lazyModules.add(name);
     const isWithElement = isSandboxed || window.frameElement?.dataset.preloaded === name;
     const bytes = isWithElement && (await requestModule(name));
 
@@ -233,48 +224,6 @@
     if (isConnected) post(failure);
   }
 
-  /** Returns whether the host now has a build that lacks one of the requested lazy modules. */
-  async function isOutdated() {
-    const response = await fetchDirectly(folder + LOADER, { cache: "no-store" });
-    const loader = response.ok ? await response.text() : "";
-    // An error page or a captive portal names no module at all.
-    return loader.includes(".wasm") && [...lazyModules].some((name) => !loader.includes(name));
-  }
-
-  /** Replaces the cached copies of this frame's files. Lazy modules never change under one name. */
-  function refreshCache() {
-    const urls = new Set([
-      location.href,
-      ...(isSandboxed ? [] : [folder + MAIN_MODULE]),
-      ...performance.getEntriesByType("resource").map(({ name }) => name),
-    ]);
-    const files = [...urls].filter(
-      (url) => url.startsWith(folder) && !lazyModules.has(url.slice(folder.length)),
-    );
-    return Promise.all(
-      files.map(async (url) => (await fetchDirectly(url, { cache: "reload" })).arrayBuffer()),
-    );
-  }
-
-  let isCheckingBuild = false;
-
-  /** Restarts the player if a deployment has deleted a module, because no retry could succeed. */
-  async function restartIfOutdated() {
-    if (isCheckingBuild) return;
-    isCheckingBuild = true;
-
-    try {
-      if (!(await isOutdated())) return;
-      await refreshCache();
-      if (isConnected) fail("The player has been updated. Restarting…", { isDownload: true });
-      else location.reload();
-    } catch {
-      // The connection is lost, which the player already reports.
-    } finally {
-      isCheckingBuild = false;
-    }
-  }
-
   function connect() {
     isConnected = true;
     post(failure ?? {});
@@ -332,7 +281,6 @@
   checkTrustedTypes();
   addEventListener("DOMContentLoaded", markLandmark);
   addEventListener("raftworks:ready", countLanes, { once: true });
-  addEventListener("raftworks:retry", restartIfOutdated);
   addEventListener("raftworks:refused", () =>
     fail(document.querySelector("[role=alert]").textContent),
   );

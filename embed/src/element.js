@@ -426,7 +426,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       throw new Error("Set exactly one of the attributes scenario, src, text, link and recording.");
     }
 
-    const player = await fetchPlayer(settings.player);
+    const player = await fetchPlayer(settings.player, this.#failedDownloads > 0);
     const timeout = new Promise((resolve) => setTimeout(resolve, POSTER_HEAD_START_MS));
     await Promise.race([poster, timeout, session.needed.promise]);
     const getModule = preloadModule(player);

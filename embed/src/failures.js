@@ -15,9 +15,9 @@ export const UNSUPPORTED =
 /** A failure that may go away when the download is retried. */
 export class DownloadError extends Error {}
 
-/** Returns whether embed.js is next to `url`, a player's page. */
+/** Returns whether reload.js is next to `url`, a player's page. */
 export async function hasPlayerScript(url) {
-  const response = await fetch(new URL("embed.js", url)).catch(() => null);
+  const response = await fetch(new URL("reload.js", url)).catch(() => null);
   return response?.ok && /script/i.test(response.headers.get("Content-Type"));
 }
 

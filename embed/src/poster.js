@@ -46,12 +46,11 @@ export class FigurePoster {
     const isLocalFile = !inline && player.origin === location.origin;
     if (!isDefaultPlayer(player) && !isLocalFile) return null;
 
-    const fetchStyles = async (name) => (await fetchPlayerFile(name, player)).text();
-    const [poster, ...styles] = await Promise.all([
+    const [poster, styles] = await Promise.all([
       inline ? readInlinePoster(inline) : fetchPoster(file, player),
-      ...["cluster.css", "figure.css"].map(fetchStyles),
+      fetchPlayerFile("figures/posters.css", player).then((response) => response.text()),
     ]);
-    return new FigurePoster(poster, styles.join(""), settings.query);
+    return new FigurePoster(poster, styles, settings.query);
   }
 
   /** Throws unless the poster has only shapes and text. Until then, its nodes are inert. */

@@ -3,7 +3,7 @@
 // The element runs the player (embed.html) in a frame and talks to it with postMessage; the
 // other end is embed.js. A player from another origin is untrusted: its frame is sandboxed, and
 // its messages can only resize the element, answer calls, fire the events listed below and request
-// the WebAssembly modules in the player's folder.
+// the WebAssembly modules in the player's build folder.
 //
 // While the player loads, the element shows a poster: its own children or, for a figure with one
 // button, the figure's first picture or its prerendered steps. These are markup in the page, so they
@@ -36,9 +36,8 @@ export const PLAYER_EVENTS = [
 const POSTER_ELEMENT = /^(button|code|div|p|span|strong|svg|circle|g|line|path|rect|text|title)$/;
 const POSTER_ATTRIBUTE =
   /^(aria-(disabled|hidden|label|live)|class|data-(command|dash|invited|label|move|pause|play|show|skip|state|times)|dir|role|tabindex|title|translate|type|cx|cy|d|display|font-size|height|lengthAdjust|opacity|pathLength|r|rx|stroke-dashoffset|stroke-width|text-anchor|textLength|transform|viewBox|width|x|x1|x2|y|y1|y2)$/;
-const MAIN_MODULE = "raftworks-web_bg.wasm";
-/** A module's file name and optional version. It has no slash or colon, so it cannot leave a folder. */
-const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
+/** A module's path. Its one folder has a fixed form, so that it cannot lead anywhere else. */
+const MODULE_PATH = /^build-[\da-f]{16}\/[\w-]+\.wasm$/;
 
 /** Limits on what an untrusted player can do to the page. */
 export const MAX_HEIGHT_PX = 4000;
@@ -94,10 +93,13 @@ function allowsOwnScripts(policy) {
   return isListed && !directive.includes("'strict-dynamic'");
 }
 
-/** Downloads embed.html from the folder in the `player` attribute. */
-export async function fetchPlayer(folder) {
+/**
+ * Downloads embed.html from the folder in the `player` attribute. A retry bypasses the cache, whose
+ * copy may name a build that is gone.
+ */
+export async function fetchPlayer(folder, isRetry) {
   const url = playerUrl(folder);
-  const response = await fetch(url).catch(() => {
+  const response = await fetch(url, { cache: isRetry ? "reload" : "default" }).catch(() => {
     throw new DownloadError(
       `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
     );
@@ -119,10 +121,13 @@ export async function fetchPlayer(folder) {
   const isLocal = finalUrl.origin === location.origin;
   // A site serves its uploads with a sandbox policy to deny them the rights of its origin.
   const hasPageRights = isLocal && !hasSandboxPolicy(response);
+  const build = /data-build="(build-[\da-f]{16})"/.exec(html)?.[1];
   return {
     url: finalUrl,
     redirectedFrom: response.redirected ? url : null,
     html,
+    build,
+    mainModule: build && `${build}/raftworks-web_bg.wasm`,
     isLocal,
     isTrusted: hasPageRights || isDefaultPlayer(url),
     // A sandboxed frame has an opaque origin, which only "*" matches.
@@ -206,8 +211,8 @@ export const STALLED = Symbol("stalled");
  */
 async function fetchModule(name, player) {
   // A sandboxed frame is untrusted, so it must not be able to read anything from the page's origin.
-  if (typeof name !== "string" || !MODULE_NAME.test(name)) return null;
-  if (player.isLocal && name !== MAIN_MODULE) return null;
+  if (typeof name !== "string" || !MODULE_PATH.test(name)) return null;
+  if (player.isLocal && name !== player.mainModule) return null;
 
   const url = new URL(name, player.url).href;
   if (!moduleDownloads.has(url)) {
@@ -230,10 +235,7 @@ async function fetchModule(name, player) {
  * the function that answers the frame's requests.
  */
 export function preloadModule(player) {
-  const build = /data-build="(.*?)"/.exec(player.html)?.[1];
-  const main = player.isLocal ? MAIN_MODULE : `${MAIN_MODULE}?${build}`;
-  // A player that does not name its build might ask for another URL.
-  const preloads = new Map(build ? [[main, fetchModule(main, player)]] : []);
+  const preloads = new Map([[player.mainModule, fetchModule(player.mainModule, player)]]);
 
   return (name) => {
     const download = preloads.get(name) ?? fetchModule(name, player);
@@ -256,8 +258,10 @@ export function createFrame(player, query, fragment) {
   // Once Google's translator has translated a frame's title, it never enters that frame again.
   const frame = createElement("iframe", { translate: false });
   if (player.isLocal) {
-    frame.src = Object.assign(new URL(player.url), { search: query, hash: fragment });
-    frame.dataset.preloaded = MAIN_MODULE;
+    // Browsers cache the page of a frame apart from the copy that the element has downloaded.
+    const search = `build=${player.build}&${query}`;
+    frame.src = Object.assign(new URL(player.url), { search, hash: fragment });
+    frame.dataset.preloaded = player.mainModule;
     return frame;
   }
 

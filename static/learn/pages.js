@@ -2,7 +2,7 @@
 
 import { search } from "./search.js";
 
-const PLAYGROUND = new URL("../", import.meta.url);
+const PLAYGROUND = new URL("../../", import.meta.url);
 // The playground writes these keys.
 const CHAPTER_KEY = "raftworks-chapter";
 const FINISHED_PREFIX = "raftworks-finished-";

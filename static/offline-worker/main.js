@@ -1,40 +1,25 @@
 // The service worker behind "Use offline". The build joins this folder into `offline-worker.js`.
 //
-// Each load of a saved page is *pinned* to one version, and its frames and Web Workers inherit the
-// pin. A pinned client gets only files whose hash is in that version's list. All other clients,
-// such as the book and the embeds on other pages, get the network.
+// A page names the files of its build by their folder, so the worker decides only which page loads:
+// the host's if that can start, and else the saved one. A file in a build folder comes from any
+// version that has it. Every other file comes from the host, or else from the saved version.
 //
 // For example, a tab runs version A when the host deploys B. A second tab finds B's list, runs B,
-// and has it saved. The first tab still gets its lazy modules from A, which is deleted at the first
-// load after that tab has closed.
+// and has it saved. The first tab still gets its lazy modules from A, which is deleted once the next
+// version after B is saved.
 
 /// <reference lib="webworker" />
 
-import { downloadList, FOLDER, MissingError, within, withoutReuse } from "./network.js";
+import { BUILD_FOLDER, buildOf, downloadList, FOLDER, MissingError, within } from "./network.js";
 import { notSavedPage } from "./not-saved.js";
-import { forgetPins, pin, pinnedVersion, prunePins } from "./pins.js";
 import { failureOf } from "./saving.js";
-import {
-  deleteCaches,
-  deleteVersion,
-  isStored,
-  readFile,
-  savedList,
-  storedVersions,
-} from "./storage.js";
-import {
-  chooseVersion,
-  latest,
-  LOAD_TIMEOUT_MS,
-  respondFrom,
-  saveVersion,
-  UNLISTED,
-} from "./versions.js";
+import { completeLists, deleteCaches, readFile, savedList, storedVersions } from "./storage.js";
+import { fromHost, latest, LOAD_TIMEOUT_MS, newerPage, update } from "./versions.js";
 
 /** @typedef {import("./network.js").FileList} FileList */
 
 /**
- * A message from `offline/dialog.js`. `build` is the hash in that page's `boot.js`.
+ * A message from `offline/dialog.js`. `build` names that page's build folder.
  * @typedef {{command: "status" | "save" | "remove", build: string}} Command
  */
 
@@ -43,29 +28,31 @@ import {
  * @typedef {object} Status
  * @property {boolean} isSaved Whether a version is complete.
  * @property {boolean} isPartial Whether a first download has left files, but did not finish.
- * @property {boolean} isPinned Whether the page that asks gets its files from the copy.
+ * @property {boolean} isOutdated Whether the host has had another version since, which is not saved.
+ * @property {boolean} hasBuild Whether the copy has the build of the page that asks.
  * @property {number | null} progress The share that a running download has saved.
  * @property {import("./saving.js").Failure | null} failure The reason that the last one failed.
  */
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
-const PLAYER_PAGE = "embed.html";
+/** Time for which files come from the copy at once after the host has left a request unanswered. */
+const SILENCE_MS = 30_000;
 
 /** Whether the user has removed the copy. Open pages keep this worker until they close. */
 let isRemoved = false;
-/** The client that has last requested the player's page, as the element does before framing it. */
-let lastEmbedder = "";
+/** The time at which the host has last left a request unanswered. */
+let silentAt = -Infinity;
 
 worker.addEventListener("install", () => worker.skipWaiting());
 
 worker.addEventListener("fetch", (event) => {
-  const { method, url, destination, mode } = event.request;
-  if (isRemoved || method !== "GET" || !url.startsWith(FOLDER)) return;
+  const { request } = event;
+  if (isRemoved || request.method !== "GET" || !request.url.startsWith(FOLDER)) return;
 
-  const path = new URL(url).pathname.slice(new URL(FOLDER).pathname.length);
-  if (destination === "document") event.respondWith(loadPage(event, path));
-  else if (mode === "navigate") event.respondWith(loadFrame(event, path));
-  else event.respondWith(loadFile(event, path, event.clientId));
+  const path = new URL(request.url).pathname.slice(new URL(FOLDER).pathname.length);
+  if (request.destination === "document") event.respondWith(loadPage(event, path));
+  else if (BUILD_FOLDER.test(path)) event.respondWith(loadBuildFile(request, path));
+  else event.respondWith(loadOtherFile(request, path));
 });
 
 worker.addEventListener("message", (event) => event.waitUntil(answer(event)));
@@ -76,7 +63,7 @@ worker.addEventListener("message", (event) => event.waitUntil(answer(event)));
  */
 async function loadPage(event, path) {
   const saved = await savedList().catch(() => undefined);
-  const page = saved && findPage(saved, path);
+  const page = saved && findFile(saved, path);
   if (!saved || !page) return loadUnsavedPage(event.request, !!saved);
 
   // Relative links need the slash.
@@ -86,19 +73,10 @@ async function loadPage(event, path) {
   }
 
   const hosted = downloadList();
-  const choice = chooseVersion(page, saved, hosted);
+  const newer = newerPage(event.request, page, saved, hosted);
   // A list that arrives too late for this load still updates the copy for the next one.
-  event.waitUntil(choice.then(() => hosted.then(update, () => prunePins(worker.clients))));
-
-  const chosen = await choice;
-  const response = await respondFrom(chosen, page, event.request).catch(() => null);
-  if (response && response.status < 400) {
-    await pin(event.resultingClientId, chosen);
-    return response;
-  }
-
-  await pin(event.resultingClientId, saved.version);
-  return respondFrom(saved.version, page, event.request);
+  event.waitUntil(newer.then(() => hosted.then(save, () => {})));
+  return (await newer) ?? (await readFile(saved.version, page)) ?? fetch(event.request);
 }
 
 /**
@@ -106,10 +84,10 @@ async function loadPage(event, path) {
  * @param {FileList} list
  * @param {string} path
  */
-function findPage(list, path) {
+function findFile(list, path) {
   const isFolder = path === "" || path.endsWith("/");
   const names = isFolder ? [`${path}index.html`] : [path, `${path}.html`, `${path}/index.html`];
-  return names.find((name) => name !== PLAYER_PAGE && Object.hasOwn(list.files, name));
+  return names.find((name) => Object.hasOwn(list.files, name));
 }
 
 /**
@@ -131,86 +109,60 @@ async function loadUnsavedPage(request, hasCopy) {
 }
 
 /**
- * Loads a frame in the version of the page around it, which only the referrer names.
- * @param {FetchEvent} event
- * @param {string} path
- */
-async function loadFrame(event, path) {
-  const windows = await worker.clients.matchAll();
-  const ids = windows
-    .filter(({ url }) => url.split("#")[0] === event.request.referrer)
-    .map(({ id }) => id);
-
-  // Two tabs can show one page in different versions.
-  const parentId = [event.clientId, lastEmbedder].find((id) => ids.includes(id)) ?? ids[0];
-  return loadFile(event, path, parentId);
-}
-
-/**
- * Loads a file in the version of a client. A frame or a Web Worker that starts from it inherits that.
- * @param {FetchEvent} event
- * @param {string} path
- * @param {string} clientId
- */
-async function loadFile({ request, resultingClientId }, path, clientId) {
-  if (path === PLAYER_PAGE && request.mode !== "navigate") lastEmbedder = clientId;
-  const version = await pinnedVersion(clientId).catch(() => undefined);
-  try {
-    if (!version) return await bypass(request, path);
-    await pin(resultingClientId, version);
-    return await respondFrom(version, path, request);
-  } catch {
-    return Response.error();
-  }
-}
-
-/**
- * Loads a file from the network for a client without a pin.
  * @param {Request} request
  * @param {string} path
  */
-async function bypass(request, path) {
-  const response = await fetch(request);
-  return (await isStored(path).catch(() => false)) ? withoutReuse(response) : response;
+async function loadBuildFile(request, path) {
+  const versions = await storedVersions().catch(() => []);
+  for (const version of versions) {
+    const stored = await readFile(version, path).catch(() => undefined);
+    if (stored) return stored;
+  }
+  return fetch(request).catch(() => Response.error());
 }
 
 /**
- * Saves the host's version. Unused versions are deleted before, to make room, and afterwards.
- * @param {FileList} list
+ * Loads a file whose address is the same in every version, such as the player's page.
+ * @param {Request} request
+ * @param {string} path
  */
-async function update(list) {
-  await deleteUnused(list);
-  if (isRemoved) return;
-  await saveVersion(list);
-  await deleteUnused(list);
+async function loadOtherFile(request, path) {
+  const saved = await savedList().catch(() => undefined);
+  const file = saved && findFile(saved, path);
+  const stored = saved && file && (await readFile(saved.version, file));
+  if (!stored) return fetch(request).catch(() => Response.error());
+  if (Date.now() - silentAt < SILENCE_MS) return stored;
+
+  const answered = fromHost(request).then((response) => response ?? stored);
+  const response = await within(LOAD_TIMEOUT_MS, answered);
+  if (!response) silentAt = Date.now();
+  return response ?? stored;
 }
 
-/** @param {FileList} hosted */
-async function deleteUnused(hosted) {
-  const stored = await storedVersions();
-  const used = await prunePins(worker.clients);
-  used.push(hosted.version, latest.saving?.list.version, (await savedList())?.version);
-  for (const version of stored) if (!used.includes(version)) await deleteVersion(version);
+/** @param {FileList} list */
+function save(list) {
+  silentAt = -Infinity;
+  return update(list, () => !isRemoved);
 }
 
 /** @param {ExtendableMessageEvent} event */
-async function answer({ data, source, ports: [port] }) {
+async function answer({ data, ports: [port] }) {
   const { command, build } = /** @type {Command} */ (data);
-  const clientId = /** @type {Client} */ (source).id;
   let failure = null;
 
   try {
     if (command === "remove") await remove();
     if (command === "save") {
       isRemoved = false;
-      await update(await downloadList());
+      await save(await downloadList());
     }
-    await adopt(clientId, build);
   } catch (error) {
     failure = failureOf(error);
   }
 
-  const status = await statusOf(clientId);
+  const status = await statusOf(build);
+  // Tabs that have loaded before the copy was made use it from now on.
+  if (status.hasBuild) await worker.clients.claim().catch(() => {});
   port.postMessage({ ...status, failure: failure ?? status.failure });
 }
 
@@ -218,40 +170,27 @@ async function remove() {
   isRemoved = true;
   await latest.saving?.cancel();
   latest.saving = null;
-  await forgetPins();
-  await deleteCaches();
+  await deleteCaches(async () => []);
   // This waits for the browser's check for a newer worker, which waits for the network.
   await within(LOAD_TIMEOUT_MS, worker.registration.unregister());
 }
 
 /**
- * Pins a page that has loaded without the copy, if it runs the saved version.
- * @param {string} clientId
+ * Derives the status from the storage, because browsers stop an idle worker within a minute.
  * @param {string} build
- */
-async function adopt(clientId, build) {
-  const saved = await savedList();
-  if (!saved || (await pinnedVersion(clientId))) return;
-
-  const boot = await (await readFile(saved.version, "boot.js"))?.text();
-  if (!boot?.includes(`"${build}"`)) return;
-  await pin(clientId, saved.version);
-  // The playground's other tabs notice this, and ask for a pin too.
-  await worker.clients.claim();
-}
-
-/**
- * @param {string} clientId
  * @returns {Promise<Status>}
  */
-async function statusOf(clientId) {
+async function statusOf(build) {
   const { isRunning, progress = 0, failure = null } = latest.saving ?? {};
-  const isSaved = !!(await savedList());
-  const version = await pinnedVersion(clientId);
+  const versions = await storedVersions();
+  const complete = await completeLists();
+  const isSaved = complete.length > 0;
+  const isUnfinished = !!isRunning || versions.length > complete.length;
   return {
     isSaved,
-    isPartial: !isSaved && (await storedVersions()).length > 0,
-    isPinned: !!version && version !== UNLISTED,
+    isPartial: !isSaved && isUnfinished,
+    isOutdated: isSaved && isUnfinished,
+    hasBuild: isSaved && buildOf(complete[0]) === build,
     progress: isRunning ? progress : null,
     failure,
   };

@@ -12,6 +12,9 @@
 export const FOLDER = new URL(".", location.href).href;
 export const LIST_PATH = "offline.json";
 
+/** Matches the start of a path in a build folder, whose files never change. */
+export const BUILD_FOLDER = /^build-[\da-f]{16}(?=\/)/;
+
 /** Time without data after which a download counts as failed. */
 const STALL_MS = 15_000;
 /** Headers that describe one transfer, and not the file. */
@@ -21,32 +24,32 @@ const TRANSFER_HEADERS = ["Content-Encoding", "Content-Length", "Vary"];
 export class MissingError extends Error {}
 
 /** A file whose content is not the listed one. */
-export class MismatchError extends Error {
-  /**
-   * @param {string} path
-   * @param {string} hash The hash of the content that has arrived.
-   */
-  constructor(path, hash) {
-    super(`${path} differs from ${LIST_PATH}`);
-    this.path = path;
-    this.hash = hash;
-  }
-}
+export class MismatchError extends Error {}
 
-/** @typedef {{stallMs?: number, signal?: AbortSignal}} DownloadOptions */
+/** @typedef {{stallMs?: number, signal?: AbortSignal, redirect?: RequestRedirect}} DownloadOptions */
 
 /**
  * Downloads the list of the host's current version.
  * @returns {Promise<FileList>}
  */
 export async function downloadList() {
-  const { body } = await download(LIST_PATH, {});
+  // A redirect to another host, or to a sign-in, would fail like a lost connection.
+  const { body } = await download(LIST_PATH, { redirect: "manual" });
   // Servers for single-page apps answer a missing path with the app itself.
   const list = await new Response(body).json().catch(() => null);
   if (!list?.version || !list.files || !list.startup)
     throw new MissingError(`${LIST_PATH} is missing`);
   return list;
 }
+
+/**
+ * Returns the name of a version's build folder.
+ * @param {FileList} list
+ */
+export const buildOf = ({ files }) =>
+  Object.keys(files)
+    .map((path) => BUILD_FOLDER.exec(path)?.[0])
+    .find(Boolean);
 
 /**
  * Downloads a file, and rejects unless it is the one in `list`.
@@ -56,15 +59,14 @@ export async function downloadList() {
  */
 export async function downloadFile(list, path, options = {}) {
   const { body, headers } = await download(path, options);
-  const hash = await hashOf(body);
-  if (hash !== list.files[path].hash) throw new MismatchError(path, hash);
+  // Hosts rewrite the links of a page, or add a script. It still names its build.
+  const isListed =
+    (await hashOf(body)) === list.files[path].hash ||
+    (path.endsWith(".html") && new TextDecoder().decode(body).includes(`${buildOf(list)}`));
+  if (!isListed) throw new MismatchError(`${path} differs from ${LIST_PATH}`);
 
   // The host's security headers stay.
   for (const name of TRANSFER_HEADERS) headers.delete(name);
-  // A browser's memory cache would reuse the file in a page of another version.
-  headers.set("Cache-Control", "no-store");
-  // The referrer of a figure's frame names the page whose version the frame must run.
-  headers.set("Referrer-Policy", "same-origin");
   // Browsers refuse to navigate to a response that was redirected, so this is a new one.
   return new Response(body, { headers });
 }
@@ -74,7 +76,7 @@ export async function downloadFile(list, path, options = {}) {
  * @param {string} path
  * @param {DownloadOptions} options
  */
-async function download(path, { stallMs = STALL_MS, signal }) {
+async function download(path, { stallMs = STALL_MS, signal, redirect }) {
   signal?.throwIfAborted();
   const request = new AbortController();
   const abort = () => request.abort();
@@ -82,7 +84,9 @@ async function download(path, { stallMs = STALL_MS, signal }) {
   let timer = setTimeout(abort, stallMs);
 
   try {
-    const response = await fetch(FOLDER + path, { cache: "reload", signal: request.signal });
+    const options = { redirect, signal: request.signal };
+    const response = await fetch(FOLDER + path, { cache: "reload", ...options });
+    if (response.type === "opaqueredirect") throw new MissingError(`${path} is redirected`);
     if (response.status >= 400 && response.status < 500)
       throw new MissingError(`${path} is unavailable (HTTP ${response.status})`);
     if (!response.ok || !response.body) throw new Error(`${path}: HTTP ${response.status}`);
@@ -99,18 +103,6 @@ async function download(path, { stallMs = STALL_MS, signal }) {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);
   }
-}
-
-/**
- * Keeps a response out of the browser's memory cache, which would give it to a pinned page.
- * @param {Response} response
- */
-export async function withoutReuse(response) {
-  if (response.status !== 200 || response.type !== "basic" || response.redirected) return response;
-
-  const headers = new Headers(response.headers);
-  headers.set("Cache-Control", "no-store");
-  return new Response(await response.blob(), { headers });
 }
 
 /**

@@ -1,7 +1,7 @@
 // Saves a version, one at a time. The files of an interrupted download stay for the next one.
 
 import { downloadFile, MismatchError, MissingError } from "./network.js";
-import { deleteVersion, markComplete, readFile, writeFile } from "./storage.js";
+import { deleteVersion, markComplete, openVersion, readFile, writeFile } from "./storage.js";
 
 /** @typedef {import("./network.js").FileList} FileList */
 /** @typedef {{cause: "storage" | "host" | "network", detail: string}} Failure */
@@ -44,6 +44,7 @@ export class Saving {
       await markComplete(this.list).catch((error) => (this.failure = failureOf(error)));
     // The files that did fit would keep the playground from saving the user's work.
     if (this.failure?.cause === "storage") await deleteVersion(this.list.version).catch(() => {});
+    if (this.failure) await openVersion(this.list.version).catch(() => {});
     this.isRunning = false;
   }
 

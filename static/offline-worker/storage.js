@@ -1,5 +1,5 @@
 // Stores the files of each version in a cache of its own. A version's list is stored last, so a
-// cache that has its list is complete.
+// cache that has its list is complete. Any other cache stands for an update that has not finished.
 
 import { FOLDER, LIST_PATH } from "./network.js";
 
@@ -7,14 +7,14 @@ import { FOLDER, LIST_PATH } from "./network.js";
 /** @typedef {FileList & {sequence: number}} SavedList A list, numbered in the order of saving. */
 
 /** The start of our caches' names. A URL has no spaces, so no other folder's names match. */
-export const CACHE_PREFIX = `raftworks-offline ${FOLDER} `;
+const CACHE_PREFIX = `raftworks-offline ${FOLDER} `;
 const VERSION_PREFIX = `${CACHE_PREFIX}version `;
 
 /**
  * Returns the rest of each cache name that starts with `prefix`, oldest first.
  * @param {string} prefix
  */
-export async function cachesUnder(prefix) {
+async function cachesUnder(prefix) {
   const names = await caches.keys();
   return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
 }
@@ -23,29 +23,37 @@ export async function cachesUnder(prefix) {
 export const storedVersions = () => cachesUnder(VERSION_PREFIX);
 
 /**
+ * Creates the cache of a version. Browsers do that even if their storage is full.
+ * @param {string} version
+ */
+export const openVersion = (version) => caches.open(VERSION_PREFIX + version);
+
+/**
+ * Returns a stored file. An empty one counts as missing, because the site has none.
  * @param {string} version
  * @param {string} path
  */
-export const readFile = (version, path) =>
-  caches.match(FOLDER + path, { cacheName: VERSION_PREFIX + version });
-
-/**
- * Returns whether any version has a file at this path.
- * @param {string} path
- */
-export async function isStored(path) {
-  const versions = await storedVersions();
-  return (await Promise.all(versions.map((version) => readFile(version, path)))).some(Boolean);
+export async function readFile(version, path) {
+  const response = await caches.match(FOLDER + path, { cacheName: VERSION_PREFIX + version });
+  const body = await response?.blob();
+  return body?.size ? new Response(body, { headers: response?.headers }) : undefined;
 }
 
 /**
+ * Stores a file, and reads it back: at its quota, Firefox stores an empty one and reports no error.
  * @param {string} version
  * @param {string} path
  * @param {Response} response
  */
 export async function writeFile(version, path, response) {
-  const cache = await caches.open(VERSION_PREFIX + version);
-  await cache.put(FOLDER + path, response);
+  const body = await response.blob();
+  const cache = await openVersion(version);
+  await cache.put(FOLDER + path, new Response(body, { headers: response.headers }));
+
+  const stored = await (await readFile(version, path))?.blob();
+  if (stored?.size === body.size) return;
+  await cache.delete(FOLDER + path);
+  throw new DOMException(`${path} was not stored whole`, "QuotaExceededError");
 }
 
 /**
@@ -53,14 +61,16 @@ export async function writeFile(version, path, response) {
  * @param {string} version
  * @returns {Promise<SavedList | undefined>}
  */
-export const readList = async (version) => (await readFile(version, LIST_PATH))?.json();
+const readList = async (version) => (await readFile(version, LIST_PATH))?.json();
 
-/** Returns the list of the version that was completed last. A host can return to an earlier one. */
-export async function savedList() {
+/** Returns the lists of the complete versions, latest first. A host can return to an earlier one. */
+export async function completeLists() {
   const lists = await Promise.all((await storedVersions()).map(readList));
-  const complete = lists.filter((list) => list !== undefined);
-  return complete.sort((a, b) => a.sequence - b.sequence).pop();
+  return lists.filter((list) => list !== undefined).sort((a, b) => b.sequence - a.sequence);
 }
+
+/** Returns the list of the version that starts without a connection. */
+export const savedList = async () => (await completeLists()).at(0);
 
 /**
  * Makes a version whose files are all stored the saved one.
@@ -74,7 +84,13 @@ export async function markComplete(list) {
 /** @param {string} version */
 export const deleteVersion = (version) => caches.delete(VERSION_PREFIX + version);
 
-/** Deletes all caches of this folder. */
-export async function deleteCaches() {
-  for (const name of await cachesUnder(CACHE_PREFIX)) await caches.delete(CACHE_PREFIX + name);
+/**
+ * Deletes the caches of this folder, except those of some versions.
+ * @param {() => Promise<(string | undefined)[]>} keptVersions Called once the caches are listed, so
+ *   that one which is created meanwhile stays.
+ */
+export async function deleteCaches(keptVersions) {
+  const names = (await cachesUnder(CACHE_PREFIX)).map((name) => CACHE_PREFIX + name);
+  const kept = (await keptVersions()).map((version) => VERSION_PREFIX + version);
+  for (const name of names) if (!kept.includes(name)) await caches.delete(name);
 }

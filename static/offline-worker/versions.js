@@ -1,32 +1,52 @@
-// Chooses the version for a load, and delivers the files of a version.
+// Chooses the version of a page, and keeps the copy up to date.
 
-import {
-  downloadFile,
-  downloadList,
-  MismatchError,
-  MissingError,
-  within,
-  withoutReuse,
-} from "./network.js";
+import { downloadFile, MismatchError, MissingError, within } from "./network.js";
 import { Saving } from "./saving.js";
-import { readFile, readList, savedList, writeFile } from "./storage.js";
+import {
+  completeLists,
+  deleteCaches,
+  openVersion,
+  readFile,
+  savedList,
+  writeFile,
+} from "./storage.js";
 
 /** @typedef {import("./network.js").FileList} FileList */
 
 /** Time for which a load waits for a silent network before it takes the saved version. */
 export const LOAD_TIMEOUT_MS = 3000;
 
-/** Stands for the version of a host that has no list, or whose files do not match it. */
-export const UNLISTED = "unlisted";
+/** Number of complete versions that stay: the current one, and the previous one for open tabs. */
+const KEPT_VERSIONS = 2;
+
+/** Stands for the version of a host that has no list. */
+const UNLISTED = "unlisted";
 
 /** The latest download since this worker has started. */
 export const latest = { saving: /** @type {Saving | null} */ (null) };
 
 /**
+ * Saves the host's version. Unused versions are deleted before, to make room, and afterwards.
+ * @param {FileList} list
+ * @param {() => boolean} isWanted Whether the user still has a copy.
+ */
+export async function update(list, isWanted) {
+  const keptVersions = async () => {
+    const recent = (await completeLists()).slice(0, KEPT_VERSIONS);
+    return [list, latest.saving?.list, ...recent].map((kept) => kept?.version);
+  };
+
+  await deleteCaches(keptVersions);
+  if (!isWanted()) return;
+  await saveVersion(list);
+  await deleteCaches(keptVersions);
+}
+
+/**
  * Saves a version, unless it is the saved one.
  * @param {FileList} list
  */
-export async function saveVersion(list) {
+async function saveVersion(list) {
   const isSaved = (await savedList())?.version === list.version;
   const previous = latest.saving;
   if (isSaved) {
@@ -41,35 +61,46 @@ export async function saveVersion(list) {
 }
 
 /**
- * Returns the version for a page that is loading. A new version runs as soon as it can start, so
- * that a failure to save it holds nobody back.
+ * Returns the host's version of a page if that is not the saved one, and if it can start. It runs
+ * before it is saved, so that a failure to save it holds nobody back.
+ * @param {Request} request
  * @param {string} path
  * @param {FileList} saved
  * @param {Promise<FileList>} hosted The download of the host's list.
- * @returns {Promise<string>}
+ * @returns {Promise<Response | null>}
  */
-export async function chooseVersion(path, saved, hosted) {
+export async function newerPage(request, path, saved, hosted) {
   let list;
   try {
     list = await within(LOAD_TIMEOUT_MS, hosted);
   } catch (error) {
     // A host without a list may still have a newer site.
-    return error instanceof MissingError ? UNLISTED : saved.version;
+    const page = error instanceof MissingError ? await fromHost(request) : null;
+    if (page) await openVersion(UNLISTED).catch(() => {});
+    return page;
   }
-  if (!list || list.version === saved.version) return saved.version;
-  if (!Object.hasOwn(list.files, path)) return UNLISTED;
+  if (!list || list.version === saved.version) return null;
 
+  await openVersion(list.version).catch(() => {});
+  if (!Object.hasOwn(list.files, path)) return fromHost(request);
   try {
-    const paths = new Set([path, ...list.startup]);
-    await Promise.all([...paths].map((file) => prefetch(list, file)));
-    return list.version;
+    const paths = [...new Set([path, ...list.startup])];
+    const [page] = await Promise.all(paths.map((file) => prefetch(list, file)));
+    return page;
   } catch (error) {
-    // A file of the saved version means that the deployment is not over. Any other content is
-    // newer than the list, or the host rewrites it, and then no list will ever match.
-    const isRewritten =
-      error instanceof MismatchError && error.hash !== saved.files[error.path]?.hash;
-    return isRewritten ? UNLISTED : saved.version;
+    // The host may rewrite its scripts, and then no list will ever match.
+    return error instanceof MismatchError ? fromHost(request) : null;
   }
+}
+
+/**
+ * Returns the host's current response, or null if it has an error or cannot be reached.
+ * @param {Request} request
+ */
+export async function fromHost(request) {
+  // The HTTP cache may have a page whose build is neither on the host nor in the copy.
+  const response = await fetch(request, { cache: "no-cache" }).catch(() => null);
+  return response && response.status < 400 ? response : null;
 }
 
 /**
@@ -77,46 +108,11 @@ export async function chooseVersion(path, saved, hosted) {
  * @param {string} path
  */
 async function prefetch(list, path) {
-  if (await readFile(list.version, path)) return;
-  const response = await downloadFile(list, path, { stallMs: 2 * LOAD_TIMEOUT_MS });
-  // With full storage, the page downloads the file again.
-  await writeFile(list.version, path, response).catch(() => {});
-}
-
-/**
- * Answers a request of a client that runs `version`. Rejects instead of using another version.
- * @param {string} version
- * @param {string} path
- * @param {Request} request
- */
-export async function respondFrom(version, path, request) {
-  const response = await fileOf(version, path, request);
-  if (!path.endsWith(".html") || !response.ok || response.redirected) return response;
-
-  // Firefox reuses the style sheets of a page that has bypassed the copy, without asking us.
-  const html = await response.text();
-  const versioned = html.replace(/(<link [^>]*href="[^"]+\.css)"/g, `$1?${version}"`);
-  return new Response(versioned, { headers: response.headers });
-}
-
-/**
- * @param {string} version
- * @param {string} path
- * @param {Request} request
- */
-async function fileOf(version, path, request) {
-  // The HTTP cache may still have the files of the saved version.
-  if (version === UNLISTED) return withoutReuse(await fetch(request, { cache: "reload" }));
-
-  const complete = await readList(version);
-  // This is how a page asks for a newer version, which it needs only if its own is incomplete.
-  if (!complete && request.cache === "no-store") return fetch(request);
-
-  const stored = await readFile(version, path);
+  const stored = await readFile(list.version, path);
   if (stored) return stored;
 
-  const known = complete ?? latest.saving?.list;
-  const list = known?.version === version ? known : await downloadList();
-  if (list.version !== version) throw new Error(`The host has replaced version ${version}.`);
-  return Object.hasOwn(list.files, path) ? downloadFile(list, path) : fetch(request);
+  const response = await downloadFile(list, path, { stallMs: 2 * LOAD_TIMEOUT_MS });
+  // With full storage, the page downloads the file again.
+  await writeFile(list.version, path, response.clone()).catch(() => {});
+  return response;
 }

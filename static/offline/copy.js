@@ -3,7 +3,7 @@
 /** @typedef {import("../offline-worker/main.js").Command} Command */
 /** @typedef {import("../offline-worker/main.js").Status} Status */
 
-const FOLDER = new URL("../", import.meta.url).href;
+const FOLDER = new URL("../../", import.meta.url).href;
 const WORKER_URL = `${FOLDER}offline-worker.js`;
 const START_TIMEOUT_MS = 15_000;
 
@@ -11,7 +11,8 @@ const START_TIMEOUT_MS = 15_000;
 export const NO_COPY = {
   isSaved: false,
   isPartial: false,
-  isPinned: false,
+  isOutdated: false,
+  hasBuild: false,
   progress: null,
   failure: null,
 };

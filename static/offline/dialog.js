@@ -2,7 +2,6 @@
 // item is chosen, or when a copy exists.
 
 import { NO_COPY, send, startWorker, UnavailableError } from "./copy.js";
-import { versionStyleSheets } from "./style-sheets.js";
 
 /** @typedef {import("./copy.js").Status} Status */
 /** @typedef {import("../offline-worker/saving.js").Failure} Failure */
@@ -10,7 +9,7 @@ import { versionStyleSheets } from "./style-sheets.js";
 /**
  * The content of the dialog.
  * @typedef {object} View
- * @property {"none" | "saving" | "ready" | "outdated" | "failed" | "unavailable"} state
+ * @property {"none" | "saving" | "ready" | "updating" | "outdated" | "failed" | "unavailable"} state
  * @property {string} headline
  * @property {string} text
  * @property {string} [note] The note on the menu item.
@@ -22,6 +21,10 @@ import { versionStyleSheets } from "./style-sheets.js";
 const POLL_MS = 200;
 const CONTENTS = "playground with Build and the labs, the article, the contents and the questions";
 
+const OUTDATED = "The offline copy is an earlier version";
+/** @type {Failure} */
+const INTERRUPTED = { cause: "network", detail: "" };
+
 const ACTIONS = {
   save: { label: "Download copy", run: save },
   retry: { label: "Try again", run: save },
@@ -30,8 +33,8 @@ const ACTIONS = {
   remove: { label: "Remove copy", run: remove },
 };
 
-/** The hash of the build that this page runs. */
-let build = "";
+/** The build that this page runs. */
+const build = document.documentElement.dataset.build ?? "";
 /** The current operation. An earlier one stops when it finds that this has changed. */
 let operation = {};
 
@@ -68,31 +71,21 @@ for (const type of ["keydown", "click"])
   dialog.addEventListener(type, (event) => event.stopPropagation());
 
 const styled = new Promise((resolve) => {
-  // The query keeps Firefox from reusing the sheet of another version.
-  const href = new URL(`dialog.css?${Date.now()}`, import.meta.url).href;
+  const href = new URL("dialog.css", import.meta.url).href;
   document.head.append(
     element("link", { rel: "stylesheet", href, onload: resolve, onerror: resolve }),
   );
 });
 
-/**
- * Opens the dialog, and downloads the copy if there is none.
- * @param {string} pageBuild
- */
-export async function open(pageBuild) {
-  build = pageBuild;
+/** Opens the dialog, and downloads the copy if there is none. */
+export async function open() {
   await styled;
   if (dialog.dataset.state !== "saving") await perform(downloadUnless(({ isSaved }) => isSaved));
   await showDialog();
 }
 
-/**
- * Shows the copy's state on the menu item, and continues a first download that was interrupted.
- * @param {string} pageBuild
- */
-export async function connect(pageBuild) {
-  build = pageBuild;
-  versionStyleSheets(build);
+/** Shows the copy's state on the menu item, and continues a download that was interrupted. */
+export async function connect() {
   if (dialog.dataset.state !== "saving")
     await perform(downloadUnless(({ isPartial }) => !isPartial));
 }
@@ -116,19 +109,16 @@ const downloadUnless = (isSettled) => async (/** @type {() => boolean} */ isCurr
   if (!isCurrent()) return;
   if (!isSettled(status)) return void save();
 
-  render(viewOf(status));
-  if (status.isSaved && status.progress !== null) perform(followUpdate);
+  // A worker that was stopped or replaced has forgotten its download, and why that has failed.
+  const isPending = status.isOutdated && !status.failure;
+  render(viewOf(isPending ? { ...status, progress: status.progress ?? 0 } : status));
+  if (isPending) perform(finishUpdate);
 };
 
 /** @param {() => boolean} isCurrent */
-async function followUpdate(isCurrent) {
-  for (;;) {
-    await pause();
-    const status = await ask("status");
-    if (!isCurrent()) return;
-    render(viewOf(status));
-    if (status.progress === null) return;
-  }
+async function finishUpdate(isCurrent) {
+  const status = await download(isCurrent);
+  if (isCurrent()) render(viewOf(status));
 }
 
 function save() {
@@ -165,12 +155,12 @@ async function download(isCurrent) {
     if (!isCurrent()) return status;
     if (status.progress !== null) {
       hasStarted = true;
-      render(savingView(status.progress));
+      render(status.isSaved ? viewOf(status) : savingView(status.progress));
     } else if (status.failure && hasStarted) {
       return status;
     } else if (hasStarted) {
       // Browsers stop a worker whose task takes minutes. The files that it has saved remain.
-      return status.isPartial ? download(isCurrent) : status;
+      return status.isPartial || status.isOutdated ? download(isCurrent) : status;
     }
   }
 }
@@ -222,7 +212,7 @@ const savingView = (progress) => ({
  * @param {Status} status
  * @returns {View}
  */
-function viewOf({ isSaved, isPinned, progress, failure }) {
+function viewOf({ isSaved, isOutdated, hasBuild, progress, failure }) {
   if (failure && !isSaved) {
     const headline = "The copy could not be saved";
     const text = explain(failure);
@@ -233,19 +223,29 @@ function viewOf({ isSaved, isPinned, progress, failure }) {
     return { state: "none", headline: "No offline copy", text, actions: ["save"] };
   }
 
-  if (failure || progress !== null) {
-    const reason = failure ? explain(failure) : "The new version is being saved.";
+  if (progress !== null) {
+    const text = "It still works without a connection. The new version is being saved.";
+    return {
+      state: "updating",
+      headline: OUTDATED,
+      text,
+      note: "Updating",
+      progress,
+      actions: ["remove"],
+    };
+  }
+  if (isOutdated) {
+    const text = `It still works without a connection. ${explain(failure ?? INTERRUPTED)}`;
     return {
       state: "outdated",
-      headline: "The offline copy is an earlier version",
-      text: `It still works without a connection. ${reason}`,
-      note: failure ? "Outdated" : "Updating",
-      progress: progress ?? undefined,
-      actions: failure ? ["retry", "remove"] : ["remove"],
+      headline: OUTDATED,
+      text,
+      note: "Outdated",
+      actions: ["retry", "remove"],
     };
   }
 
-  const text = isPinned
+  const text = hasBuild
     ? `The ${CONTENTS} now open at this address without a connection. Only the docs need one. The copy updates itself, and a private window forgets it.`
     : "This tab runs another version than the copy. Reload it to use it without a connection.";
   return {
@@ -253,7 +253,7 @@ function viewOf({ isSaved, isPinned, progress, failure }) {
     headline: "Ready to use offline",
     text,
     note: "Ready",
-    actions: isPinned ? ["remove"] : ["reload", "remove"],
+    actions: hasBuild ? ["remove"] : ["reload", "remove"],
   };
 }
 
@@ -262,7 +262,7 @@ function explain({ cause, detail }) {
   if (cause === "storage")
     return "The browser's storage is full or blocked. Free some space, and try again.";
   if (cause === "host")
-    return `The site is being updated, or its host changes its files: ${detail}. Try again in a few minutes.`;
+    return `The site is being updated, or its host changes its scripts: ${detail}. Try again in a few minutes.`;
   return "The download was interrupted. Check your connection, and try again.";
 }
 

@@ -11,7 +11,10 @@ fn fake_clipboard(page: &Page, is_allowed: bool) {
         "window.copied = [];
          const write = async (content) => {{
              if (!{is_allowed}) throw new Error('refused');
-             copied.push(content[0].types?.[0] ?? content);
+             const type = content[0].types?.[0];
+             window.eventOfWrite = window.event?.type;
+             if (type !== 'text/plain') copied.push(type ?? content);
+             else copied.push(await (await content[0].getType(type)).text());
          }};
          Object.defineProperty(navigator, 'clipboard', {{ value: {{ write, writeText: write }} }});
          null"
@@ -46,7 +49,10 @@ async fn share_copies_the_link_and_each_button_copies_its_own_content() {
             "document.querySelector('[data-part={part}]').value"
         ))
     };
+    page.wait_for_text("Link copied.").await;
     assert_eq!(last_copied(&page), value("link"));
+    // Safari refuses a write at any later time.
+    assert_eq!(page.eval("eventOfWrite"), "click");
 
     page.click_on(".more-links > summary").await;
     for part in ["link-from-start", "embed-code", "frame-code", "link"] {
@@ -81,6 +87,30 @@ async fn a_refused_copy_offers_another_way() {
     page.wait_for_text("Download the PNG instead.").await;
     page.click("Copy alt text").await;
     page.wait_for_text(&alt_text(&page)).await;
+}
+
+#[wasm_bindgen_test]
+async fn a_canvas_that_hides_its_pixels_gives_no_picture() {
+    // The first browser adds noise to each pixel, and the second returns a pattern.
+    for (change, expected) in [
+        ("(byte) => byte ^ 1", "Picture copied."),
+        ("() => 77", "Download the"),
+    ] {
+        let page = share_after_crash(true).await;
+        page.eval(&format!(
+            "const {{ prototype }} = CanvasRenderingContext2D;
+             const {{ getImageData }} = prototype;
+             prototype.getImageData = function (...area) {{
+                 const image = getImageData.apply(this, area);
+                 image.data.set(image.data.map({change}));
+                 return image;
+             }};
+             navigator.clipboard.write = ([item]) => item.getType('image/png');
+             null"
+        ));
+        page.click("Copy picture").await;
+        page.wait_for_text(expected).await;
+    }
 }
 
 #[wasm_bindgen_test]

@@ -216,7 +216,7 @@ fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64) -> TestResult
     }
 
     let memory_script = r"
-        return import(new URL('raftworks-web.js', location))
+        return import(document.querySelector('[rel=modulepreload]').href)
             .then((program) => program.default())
             .then((program) => program.memory.buffer.byteLength / 2 ** 20);";
     let memory_mib = browser.run(memory_script)?.as_f64().unwrap_or_default();

@@ -15,6 +15,7 @@ use sha2::{Digest as _, Sha256};
 use crate::error::TestResult;
 use crate::http::{HttpServer, NetworkFault};
 use crate::server::{POLICY, mime};
+use crate::site_copy::build_folder;
 
 const LIST: &str = "offline.json";
 const WORKER: &str = "offline-worker.js";
@@ -43,20 +44,37 @@ pub(crate) fn read_build(site: &Path) -> TestResult<Files> {
     Ok(files)
 }
 
-/// Derives a version from a build. As in a real one, its lazy modules have names of their own.
+/// Returns the path of a file in the build folder of a [`version`].
+pub(crate) fn build_path(number: u32, file: &str) -> String {
+    format!("build-{number:016}/{file}")
+}
+
+/// Derives a version from a build. As in a real one, its build folder has a name of its own.
 pub(crate) fn version(site: &Path, number: u32) -> TestResult<Files> {
     let mut build = read_build(site)?;
     let list = build.remove(LIST).unwrap_or_default();
-    let mut list: Value = serde_json::from_slice(&list).map_err(|error| error.to_string())?;
+    let (old, new) = (build_folder(site)?, format!("build-{number:016}"));
+    let list = String::from_utf8_lossy(&list).replace(&old, &new);
+    let mut list: Value = serde_json::from_str(&list).map_err(|error| error.to_string())?;
     let worker = build.remove(WORKER).unwrap_or_default();
 
     let mut files = Files::new();
     for (path, content) in build {
-        let content = mark(&path, content, number);
-        files.insert(path.replace("split_", &format!("split_{number}")), content);
+        let text = || String::from_utf8_lossy(&content).replace(&old, &new);
+        let marked = match (path.starts_with(&old), path.rsplit('.').next()) {
+            (_, Some("html")) => text()
+                .replacen("<html", &format!("<html data-version={number}"), 1)
+                .into(),
+            (true, Some("css")) => format!("{}:root {{ --version: {number} }}", text()).into(),
+            (true, Some("js")) => {
+                format!("{}\n;(globalThis.versions ??= []).push({number});", text()).into()
+            }
+            _ => content,
+        };
+        files.insert(path.replace(&old, &new), marked);
     }
-    files.insert("probe.js".to_owned(), PROBE.into());
-    files.insert("version.txt".to_owned(), number.to_string().into());
+    files.insert(build_path(number, "probe.js"), PROBE.into());
+    files.insert(build_path(number, "version.txt"), number.to_string().into());
 
     list["version"] = json!(format!("v{number}"));
     list["files"] = json!({});
@@ -68,24 +86,6 @@ pub(crate) fn version(site: &Path, number: u32) -> TestResult<Files> {
     files.insert(LIST.to_owned(), list.to_string().into());
     files.insert(WORKER.to_owned(), worker);
     Ok(files)
-}
-
-fn mark(path: &str, content: Vec<u8>, number: u32) -> Vec<u8> {
-    let text = || String::from_utf8_lossy(&content);
-    let marked = match path.rsplit('.').next() {
-        Some("html") => text().replacen("<html", &format!("<html data-version={number}"), 1),
-        Some("css") => format!("{}:root {{ --version: {number} }}", text()),
-        Some("js") => {
-            let script = text().replace("./split_", &format!("./split_{number}"));
-            let script = match path {
-                "boot.js" => script.replacen("\"build-", &format!("\"build-{number}-"), 1),
-                _ => script,
-            };
-            format!("{script}\n;(globalThis.versions ??= []).push({number});")
-        }
-        _ => return content,
-    };
-    marked.into()
 }
 
 /// A web server, which goes offline on drop. Browsers may cache its files for ten minutes.
@@ -100,6 +100,8 @@ struct HostState {
     files: Files,
     /// A fault, and the end of the paths that have it.
     fault: Option<(NetworkFault, &'static str)>,
+    /// The host to which all requests are redirected.
+    new_host: Option<String>,
     requests: Vec<String>,
 }
 
@@ -126,6 +128,11 @@ impl DeploymentHost {
     /// Makes the requests fail whose path ends in `suffix`. The empty one matches all.
     pub(crate) fn fail(&self, fault: NetworkFault, suffix: &'static str) {
         self.state().fault = Some((fault, suffix));
+    }
+
+    /// Redirects every request to the same path on another host.
+    pub(crate) fn move_to(&self, other: &DeploymentHost) {
+        self.state().new_host = Some(other.url(""));
     }
 
     pub(crate) fn repair(&self) {
@@ -165,8 +172,13 @@ impl HostState {
         };
         response = response.header("Content-Type", mime(&file));
 
-        // Many hosts redirect `index.html` to its folder.
-        let response = if let Some(folder) = path.strip_suffix("index.html") {
+        let response = if let Some(host) = &self.new_host {
+            let response = response.status(StatusCode::FOUND);
+            response
+                .header("Location", [host, path].concat())
+                .body(Vec::new())
+        } else if let Some(folder) = path.strip_suffix("index.html") {
+            // Many hosts redirect `index.html` to its folder.
             let response = response.status(StatusCode::PERMANENT_REDIRECT);
             response.header("Location", folder).body(Vec::new())
         } else if path.ends_with("/other.html") {

@@ -14,6 +14,7 @@ use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::WebDriver;
 use crate::http::HttpServer;
 use crate::server::mime;
+use crate::site_copy::build_folder;
 
 const BYTES_PER_SECOND: u32 = 1_600_000 / 8;
 const ROUND_TRIP_MS: u32 = 150;
@@ -117,7 +118,8 @@ fn serve(dist: &Path) -> io::Result<HttpServer> {
         ("figure.html".to_owned(), gzip(FIGURE.as_bytes())?),
         ("election.html".to_owned(), gzip(&election_page(dist)?)?),
     ]);
-    for folder in ["", "figures/"] {
+    let build = build_folder(dist).map_err(|error| io::Error::other(error.to_string()))?;
+    for folder in ["", "figures/", &format!("{build}/")] {
         for entry in std::fs::read_dir(dist.join(folder))? {
             let entry = entry?;
             if entry.path().is_file() {

@@ -183,6 +183,9 @@ fn change_ui(
     if matches!(change, UiChange::OpenDialog(_)) {
         player.update(Playback::interrupt);
     }
+    if matches!(change, UiChange::OpenDialog(Dialog::Share)) {
+        platform::reserve_clipboard();
+    }
     if state.dialog.is_some() && next.dialog.is_none() {
         player.update(Playback::resume);
     }

@@ -34,11 +34,11 @@ extern "C" {
 
 /// Makes one attempt to import a bundle, such as `build-editor.js`, and returns its exports.
 pub(crate) async fn import(name: &str) -> Result<JsValue, Unavailable> {
-    platform::announce_build();
     if let Ok(exports) = JsFuture::from(import_url(&format!("./{name}"))).await {
         return Ok(exports);
     }
 
+    platform::report_failed_download();
     // A failed import does not tell why, and browsers never retry its URL.
     download(name).await?;
     let retry = import_url(&format!("./{name}?{}", platform::random_seed()));
@@ -54,8 +54,8 @@ pub(crate) async fn import(name: &str) -> Result<JsValue, Unavailable> {
 /// Makes one attempt to download a file, and returns its `ArrayBuffer`.
 pub(super) async fn download(name: &str) -> Result<JsValue, Unavailable> {
     let lost = |_| Unavailable::Disconnected;
-    let response = JsFuture::from(fetch_url(name)).await.map_err(lost)?;
-    let response: Response = response.unchecked_into();
+    let response = JsFuture::from(fetch_url(&platform::build_url(name))).await;
+    let response: Response = response.map_err(lost)?.unchecked_into();
     match response.status() {
         200 => JsFuture::from(response.array_buffer()).await.map_err(lost),
         // Some object stores answer 403 for a missing file.

@@ -91,8 +91,6 @@ struct Connection {
 impl Worker {
     /// Starts a worker, unless the browser has none. Requests can be sent at once.
     pub(super) fn start() -> Option<Worker> {
-        platform::announce_build();
-
         let connection = Rc::new(Connection::default());
         let receiver = Rc::clone(&connection);
         let worker = WebWorker::start(move |message| receiver.receive(message))?;
@@ -114,7 +112,13 @@ impl Worker {
     ) {
         let decode =
             |json: String| serde_json::from_str(&json).map_err(|_| WorkerError::Crashed)?;
-        let callback = move |json: Result<String, WorkerError>| on_response(json.and_then(decode));
+        let callback = move |json: Result<String, WorkerError>| {
+            let response = json.and_then(decode);
+            if let Err(WorkerError::Unavailable(_)) = response {
+                platform::report_failed_download();
+            }
+            on_response(response);
+        };
         self.0.on_response.replace(callback.into());
 
         if let Some(worker) = &*self.0.worker.borrow() {

@@ -28,7 +28,7 @@ pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
     use_effect_with(props.link.clone(), {
         let is_copied = is_copied.setter();
         move |link: &String| {
-            platform::copy_to_clipboard(link, move |answer| is_copied.set(Some(answer)));
+            platform::copy_reserved(link, move |answer| is_copied.set(Some(answer)));
         }
     });
 

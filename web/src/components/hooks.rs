@@ -102,14 +102,14 @@ fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>
 
 /// Downloads a style sheet of the site, and returns whether it applies.
 #[hook]
-pub fn use_style_sheet(player: &Player, url: &'static str) -> bool {
+pub fn use_style_sheet(player: &Player, name: &'static str) -> bool {
     let is_loaded = use_state(|| false);
 
     let player = player.clone();
     let set_loaded = is_loaded.setter();
     use_effect_with((), move |()| {
         wasm_bindgen_futures::spawn_local(async move {
-            let load = async || platform::load_style_sheet(url).await;
+            let load = async || platform::load_style_sheet(name).await;
             player.download(load, || {}).await;
             set_loaded.set(true);
         });

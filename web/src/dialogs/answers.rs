@@ -19,7 +19,8 @@ pub(super) struct Answer {
 
 /// Returns the answers to `query`, best first. Fails if the search cannot be downloaded.
 pub(super) async fn find(query: &str) -> Result<Vec<Answer>, JsValue> {
-    let module = JsFuture::from(platform::import_url("./learn/search.js")).await?;
+    let module = JsFuture::from(platform::import_url("./learn/search.js")).await;
+    let module = module.inspect_err(|_| platform::report_failed_download())?;
     let search: Function = Reflect::get(&module, &"search".into())?.unchecked_into();
     let results: Promise = search.call1(&module, &query.into())?.unchecked_into();
     let results: Array = JsFuture::from(results).await?.unchecked_into();

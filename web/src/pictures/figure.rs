@@ -92,7 +92,8 @@ pub(super) fn FigurePreview(props: &FigurePreviewProps) -> Html {
 }
 
 async fn play(root: &Element) -> Result<JsValue, JsValue> {
-    let exports = JsFuture::from(platform::import_url("./prerendered.js")).await?;
+    let exports = JsFuture::from(platform::import_url("./prerendered.js")).await;
+    let exports = exports.inspect_err(|_| platform::report_failed_download())?;
     let class: Function = Reflect::get(&exports, &"PrerenderedFigure".into())?.unchecked_into();
     Reflect::construct(&class, &Array::of1(root))
 }

@@ -1,15 +1,26 @@
 //! Downloads text files and style sheets on demand.
 
 use js_sys::{Array, Function, Promise, Reflect};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use super::{dispatch_event, document, window};
 
-/// Tells `static/boot.js` that the Build tab is about to load files, so that it reloads the page
-/// if the host has a newer version.
-pub fn announce_build() {
-    dispatch_event("raftworks:build");
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = ["import", "meta"], js_name = resolve)]
+    fn resolve_url(specifier: &str) -> String;
+}
+
+/// Returns the URL of a file in the build folder, which also holds this module.
+pub fn build_url(name: &str) -> String {
+    resolve_url(&["./", name].concat())
+}
+
+/// Reports that a file of this build did not load. `static/reload.js` restarts the page if a
+/// deployment has removed the build.
+pub fn report_failed_download() {
+    dispatch_event("raftworks:retry");
 }
 
 /// Downloads a text file. Returns `None` if that fails.
@@ -41,18 +52,18 @@ pub async fn recording_from_element() -> Option<String> {
     JsFuture::from(promise).await.ok()?.as_string()
 }
 
-/// Adds a style sheet to the page unless it is there already, and waits until it applies. Returns
-/// `None` if the download fails.
-pub async fn load_style_sheet(url: &str) -> Option<()> {
+/// Adds a style sheet of the build to the page unless it is there already, and waits until it
+/// applies. Returns `None` if the download fails.
+pub async fn load_style_sheet(name: &str) -> Option<()> {
     let document = document()?;
-    let selector = ["link[data-loaded][href='", url, "']"].concat();
+    let selector = ["link[data-loaded][href$='/", name, "']"].concat();
     if document.query_selector(&selector).ok()?.is_some() {
         return Some(());
     }
 
     let link = document.create_element("link").ok()?;
     link.set_attribute("rel", "stylesheet").ok()?;
-    link.set_attribute("href", url).ok()?;
+    link.set_attribute("href", &build_url(name)).ok()?;
     let loaded = Promise::new(&mut |resolve, reject| {
         let _ = link.add_event_listener_with_callback("load", &resolve);
         let _ = link.add_event_listener_with_callback("error", &reject);

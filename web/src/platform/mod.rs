@@ -4,6 +4,7 @@
 //! there is no window, so lookups return `None` or a default.
 
 mod animation_frame;
+mod clipboard;
 mod color_theme;
 mod crash_screen;
 mod deferred;
@@ -22,12 +23,15 @@ mod workers;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use animation_frame::FrameScheduler;
+pub use clipboard::{copy_reserved, copy_to_clipboard, reserve_clipboard};
 pub use color_theme::{
     custom_properties, cycle_theme, on_system_theme, set_theme, shown_theme, theme,
 };
 pub use crash_screen::{has_crashed, report_panic, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
-pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
+pub use downloads::{
+    build_url, fetch_text, load_style_sheet, recording_from_element, report_failed_download,
+};
 pub use files::{ReadError, read_text, save_blob, save_bytes, save_text};
 pub use focus::{
     blur_focused_button, close_menus, confirm_focus, cycle_focus, focus, focus_provisionally,
@@ -37,7 +41,6 @@ pub use focus::{
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
 pub use gloo_timers::future::TimeoutFuture;
-use js_sys::Reflect;
 pub use keyboard::{has_control, is_composing, latin_key};
 pub use labels::label_id;
 pub use media_queries::{has_coarse_pointer, prefers_reduced_motion};
@@ -200,24 +203,6 @@ pub fn random_id() -> u64 {
 /// Returns the milliseconds since 1970.
 pub fn date_ms() -> u64 {
     js_sys::Date::now() as u64
-}
-
-/// Copies `text` to the clipboard, and calls `done` with whether that succeeded.
-pub fn copy_to_clipboard(text: &str, done: impl FnOnce(bool) + 'static) {
-    let Some(window) = window() else {
-        return done(false);
-    };
-
-    let clipboard = Reflect::get(&window.navigator(), &"clipboard".into());
-    // The Clipboard API only exists in secure contexts.
-    if clipboard.is_ok_and(|clipboard| clipboard.is_undefined()) {
-        return done(false);
-    }
-
-    let written = window.navigator().clipboard().write_text(text);
-    wasm_bindgen_futures::spawn_local(async move {
-        done(wasm_bindgen_futures::JsFuture::from(written).await.is_ok());
-    });
 }
 
 /// Returns the number of device pixels per CSS pixel, clamped to between 1 and 4.

@@ -1,11 +1,12 @@
 //! Turns SVG documents into pixels with the browser's renderer, and copies pictures.
 
-use js_sys::{Array, Function, Object, Promise, Reflect};
+use js_sys::{Object, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, future_to_promise};
 use web_sys::{Blob, CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
 
-use super::{document, window};
+use super::clipboard::write_item;
+use super::document;
 
 /// Width of a PNG in pixels: that of a full HD slide.
 const PNG_WIDTH: u32 = 1920;
@@ -17,7 +18,7 @@ pub struct Raster {
 }
 
 impl Raster {
-    /// Creates a canvas of this size in pixels.
+    /// Creates a canvas of this size in pixels. Returns `None` if its pixels cannot be read.
     pub fn new(width: u32, height: u32) -> Option<Raster> {
         let canvas: HtmlCanvasElement = document()?.create_element("canvas").ok()?.unchecked_into();
         canvas.set_width(width);
@@ -29,9 +30,25 @@ impl Raster {
         let context = canvas
             .get_context_with_context_options("2d", &options)
             .ok()??;
-        Some(Raster {
+        let raster = Raster {
             canvas,
             context: context.unchecked_into(),
+        };
+        raster.is_readable().then_some(raster)
+    }
+
+    /// Returns whether a pixel reads as it was drawn. Against fingerprinting, some browsers return a
+    /// pattern instead, and others add a little noise.
+    fn is_readable(&self) -> bool {
+        const TOLERANCE: u8 = 8;
+
+        self.context.set_fill_style_str("#2080e0");
+        self.context.fill_rect(0.0, 0.0, 1.0, 1.0);
+        let pixel = self.context.get_image_data(0.0, 0.0, 1.0, 1.0);
+        self.context.clear_rect(0.0, 0.0, 1.0, 1.0);
+        pixel.is_ok_and(|pixel| {
+            let mut channels = pixel.data().0.into_iter().zip([0x20, 0x80, 0xe0, 0xff]);
+            channels.all(|(read, drawn)| read.abs_diff(drawn) <= TOLERANCE)
         })
     }
 
@@ -98,22 +115,11 @@ pub fn copy_picture(svg: String) -> impl Future<Output = bool> {
         let png = svg_to_png(&svg).await;
         png.map(JsValue::from).ok_or(JsValue::NULL)
     });
-    let written = write_png(&png);
+    let written = write_item("image/png", &png);
     async move {
         match written {
-            Some(written) => JsFuture::from(written).await.is_ok(),
+            Some(written) => written.await.is_ok(),
             None => false,
         }
     }
-}
-
-fn write_png(png: &Promise) -> Option<Promise> {
-    // `ClipboardItem` only exists in secure contexts.
-    let window = window()?;
-    let constructor = Reflect::get(&window, &"ClipboardItem".into()).ok()?;
-    let formats = Object::new();
-    Reflect::set(&formats, &"image/png".into(), png).ok()?;
-    let item =
-        Reflect::construct(constructor.dyn_ref::<Function>()?, &Array::of1(&formats)).ok()?;
-    Some(window.navigator().clipboard().write(&Array::of1(&item)))
 }

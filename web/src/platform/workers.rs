@@ -10,7 +10,7 @@ use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, WorkerOptions};
 
-use super::{Listener, window};
+use super::{Listener, build_url, window};
 
 /// A running Web Worker. Dropping it terminates the worker.
 pub struct WebWorker {
@@ -24,7 +24,7 @@ impl WebWorker {
     pub fn start(on_message: impl Fn(JsValue) + 'static) -> Option<WebWorker> {
         let options = WorkerOptions::new();
         Reflect::set(&options, &"type".into(), &"module".into()).ok()?;
-        let worker = web_sys::Worker::new_with_options("worker.js", &options).ok()?;
+        let worker = web_sys::Worker::new_with_options(&build_url("worker.js"), &options).ok()?;
 
         let on_message = Rc::new(on_message);
         let listeners = ["message", "error"].map(|name| {

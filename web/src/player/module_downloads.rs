@@ -55,8 +55,7 @@ impl Player {
 
         let mut delay_ms = FIRST_RETRY_DELAY_MS;
         loop {
-            // `static/boot.js` or `static/embed.js` restarts if an update has removed the file.
-            platform::dispatch_event("raftworks:retry");
+            platform::report_failed_download();
             platform::TimeoutFuture::new(delay_ms).await;
             if let Some(module) = fetch().await {
                 self.count_downloads(|downloads| downloads.retrying -= 1);

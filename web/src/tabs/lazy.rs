@@ -35,7 +35,7 @@ pub(crate) trait LazyModule: Copy + 'static {
     async fn fetch() -> Option<Self>;
 }
 
-/// Implements [`LazyModule`] with the given table. The code is published as `split_NAME-HASH.wasm`.
+/// Implements [`LazyModule`] with the given table. The code is published as `split_NAME.wasm`.
 macro_rules! split_point {
     ($name:ident, $module:ident $table:tt) => {
         #[cfg(feature = "split")]

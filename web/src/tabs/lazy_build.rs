@@ -10,8 +10,6 @@ use crate::tabs::lazy::{self, Build};
 
 /// Calls `act` once the module is loaded.
 fn when_loaded(player: &Player, act: impl FnOnce(Build) + 'static) {
-    platform::announce_build();
-
     // A command must wait until the tab that it opens has been rendered.
     let player = player.clone();
     platform::queue_microtask(move || lazy::when_loaded(&player, act));

@@ -2,6 +2,7 @@
 
 // A query, and a part of the URL of its first result.
 const FIRST = {
+  "do the clocks need to be in sync": "election-timeout",
   odd: "odd-number",
   "follower read": "read-from-follower",
   "no-op": "no-op-entry",
@@ -276,6 +277,14 @@ const PLAIN = {
     "why random timers",
     "do clocks need to be in sync",
   ],
+  "up-to-date|election-restriction": [
+    "can a node with old data become leader",
+    "can a server with outdated data be elected",
+  ],
+  "majority-of-all|#quorum|committing-entries": [
+    "why did my cluster stop accepting writes",
+    "the cluster stopped accepting writes",
+  ],
   "voted-for|leader-election|#learner": ["who can vote"],
   "#leader|learn/consensus|log-replication": ["what does the leader do"],
   paxos: ["is raft simpler than paxos"],
@@ -306,8 +315,9 @@ const NEVER = {
 const NOTHING = ["", "  ", "xylophone", "(*[\\"];
 
 return (async () => {
-  const { search } = await import(new URL("learn/search.js", location));
-  const { questions } = await (await fetch("learn/search.json")).json();
+  const { build } = document.documentElement.dataset;
+  const { search } = await import(new URL(`${build}/learn/search.js`, location));
+  const { questions } = await (await fetch(`${build}/learn/search.json`)).json();
   const findings = [];
   async function check(query, isRight) {
     const urls = (await search(query)).map(({ url }) => url);

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
+use crate::site_copy::build_folder;
 
 pub(super) const TESTS: &[BrowserTest] = &[
     chromium_only(test(
@@ -92,7 +93,8 @@ fn check_linked_pages_exist(site: &Path) -> TestResult {
     // Anything longer is unrelated data between a `book/` and some later `.html`.
     const MAX_PAGE_BYTES: usize = 39;
 
-    let modules = files_in(site).filter(|file| has_extension(file, "wasm"));
+    let build = site.join(build_folder(site)?);
+    let modules = files_in(&build).filter(|file| has_extension(file, "wasm"));
     let mut count = 0;
     for module in modules {
         let bytes = std::fs::read(module).map_err(|error| error.to_string())?;

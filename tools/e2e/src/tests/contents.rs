@@ -44,7 +44,7 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // The last step has the right number only if all earlier ones were counted.
     browser.navigate(&server.url(&format!("{SUB_FOLDER}learn/")))?;
     let find_last_step = r"
-        return fetch('search.json')
+        return fetch(`../${document.documentElement.dataset.build}/learn/search.json`)
             .then((reply) => reply.json())
             .then((index) => index.steps.findLast(([url]) => url.includes('earlier-terms')));";
     let step = browser.run(find_last_step)?;

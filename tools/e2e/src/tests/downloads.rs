@@ -169,7 +169,7 @@ fn check_split_points(
     let requests = server.take_requests();
     let mut names: Vec<&str> = requests
         .iter()
-        .filter_map(|path| path.strip_prefix("/split_")?.split('-').next())
+        .filter_map(|path| path.split_once("/split_")?.1.strip_suffix(".wasm"))
         .collect();
     // A worker requests its own copy.
     names.sort_unstable();

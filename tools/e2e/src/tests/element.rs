@@ -16,6 +16,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("element_state_is_current_when_a_call_resolves", HOST, state),
     test("element_events_behave_like_those_of_a_video", HOST, events),
     test("element_has_the_types_that_it_declares", HOST, declarations),
+    test("element_runs_the_examples_of_the_manual", HOST, examples),
     test("element_reports_a_solved_challenge", HOST, solved),
     test("element_plays_only_the_range_it_is_given", HOST, range),
     test("element_applies_changed_attributes", HOST, changes),
@@ -54,6 +55,34 @@ pub(super) const TESTS: &[BrowserTest] = &[
 pub(super) fn script(browser: &Browser<'_>, body: &str) -> TestResult<Value> {
     let helpers = include_str!("../scripts/element.js");
     browser.run(&format!("{helpers}\nreturn (async () => {{ {body} }})()"))
+}
+
+/// Runs the JavaScript of the npm README and of the guide, each on the first player that it finds.
+fn examples(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let block = |page: &'static str, start: &str| {
+        let rest = page.split_once(start).map(|(_, rest)| rest);
+        rest.and_then(|rest| rest.split("```").next())
+            .ok_or("an example is missing")
+    };
+    let readme = include_str!("../../../../embed/README.md");
+    let guide = include_str!("../../../../docs/embed-web-page.md");
+
+    for (page, html) in [
+        (readme, block(readme, "```html\n")?),
+        (guide, block(guide, "control it.\n\n```html\n")?),
+    ] {
+        // The host page is in the package's folder, which has no recording.
+        let html = json!(html.replace("./raft-playground/", "./"));
+        let example = block(page, "```js\n")?;
+        let body = format!(
+            r#"
+            mount({html}.replace(/<raft-playground recording.*/, ""));
+            {example}
+            contains("the action", JSON.stringify((await player.state()).last_action), "crash");"#
+        );
+        script(browser, &body)?;
+    }
+    Ok(())
 }
 
 fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {

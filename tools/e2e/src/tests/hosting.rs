@@ -27,7 +27,8 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 fn playground_without_type(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let script = "return fetch('raftworks-web_bg.wasm').then((r) => r.headers.get('Content-Type'))";
+    let script = "return fetch(document.querySelector('[rel=preload]').href)
+        .then((response) => response.headers.get('Content-Type'))";
     let sent = browser.run(script)?;
     check_eq("the media type", sent, json!("application/octet-stream"))?;
 

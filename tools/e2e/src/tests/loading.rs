@@ -1,11 +1,10 @@
-//! Tests how the playground loads over a slow or lost connection, and after a deployment.
+//! Tests how the playground loads over a slow or lost connection.
 
 use serde_json::json;
 
 use super::element;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
-use crate::build_tab::wait_for_tab;
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
 use crate::site_copy::SiteCopy;
@@ -15,21 +14,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "a_recording_can_be_dropped_before_the_lazy_module_loads",
         "index.html",
         dropped_recording,
-    ),
-    test(
-        "an_embed_restarts_after_a_deployment",
-        "blank/host.html",
-        deployment,
-    ),
-    test(
-        "an_outdated_page_reloads_for_a_missing_module",
-        "blank/host.html",
-        outdated_module,
-    ),
-    test(
-        "an_outdated_page_reloads_for_the_build_tab",
-        "blank/host.html",
-        outdated_build_tab,
     ),
     BrowserTest {
         device: DeviceProfile {
@@ -81,9 +65,6 @@ const fn network(
         ..test(name, path, run)
     }
 }
-
-const IS_NEWER: &str = "return !!document.querySelector('#app[data-newer]')";
-const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]')?.open === true";
 
 /// Returns whether a resource whose URL contains `name` has been downloaded.
 fn is_loaded(browser: &Browser<'_>, name: &str) -> TestResult<bool> {
@@ -335,75 +316,4 @@ fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let recording = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");
     browser.run_with(drop_file, &json!([recording]))?;
     browser.wait_for("[data-part=verdicts]")
-}
-
-/// The browser has cached a loader that names modules which the host no longer has.
-fn deployment(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let copy = SiteCopy::new(server.folder(), &format!("deployment-{}", browser.kind()))?;
-    let own = TestServer::start_cacheable(copy.folder())?;
-    visit(browser, &own, "blank/host.html")?;
-    let body = r#"
-        await import("/raft-playground.js");
-        await mount(
-            "<raft-playground scenario=leader-crash start=1s></raft-playground>",
-        )[0].state();"#;
-    element::script(browser, body)?;
-
-    copy.rename_lazy_modules()?;
-    let body = r#"
-        const [player] = mount(
-            "<raft-playground scenario=leader-crash start=1s views=sequence></raft-playground>",
-        );
-        await until(() => alertOf(player).textContent.includes("has been updated"));
-        await until(() =>
-            frameOf(player)?.contentDocument?.querySelector("[data-part=diagram] canvas"),
-        );
-        same("the restarts", player.events.filter((event) => event === "error").length, 1);"#;
-    element::script(browser, body)?;
-
-    // Discard the errors for the deleted modules.
-    browser.take_console_errors().map(drop)
-}
-
-fn outdated_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let copy = SiteCopy::new(server.folder(), &format!("module-{}", browser.kind()))?;
-    let _own = open_outdated_page(browser, &copy)?;
-    copy.rename_lazy_modules()?;
-
-    browser.click("[data-nav=labs]")?;
-    browser.wait("the newer version", IS_NEWER)?;
-    browser.wait_ready()?;
-
-    browser.press(&["?"])?;
-    browser.wait("the help", DIALOG_IS_OPEN)?;
-
-    // Discard the errors for the deleted modules.
-    browser.take_console_errors().map(drop)
-}
-
-/// No file is missing, but the open page would get the workers of the newer version.
-fn outdated_build_tab(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let copy = SiteCopy::new(server.folder(), &format!("workers-{}", browser.kind()))?;
-    let _own = open_outdated_page(browser, &copy)?;
-
-    browser.click("[data-nav=build]")?;
-    browser.wait("the newer version", IS_NEWER)?;
-    wait_for_tab(browser)?;
-    // The page must not outlive its server.
-    browser.navigate("about:blank")
-}
-
-/// Opens `copy` from a host that allows caching, and then deploys a newer version there.
-fn open_outdated_page(browser: &Browser<'_>, copy: &SiteCopy) -> TestResult<TestServer> {
-    let server = TestServer::start_cacheable(copy.folder())?;
-    visit(browser, &server, "index.html")?;
-    browser.wait_ready()?;
-
-    copy.replace(
-        "index.html",
-        "<div id=\"app\"",
-        "<div data-newer id=\"app\"",
-    )?;
-    copy.replace("boot.js", "\"build-", "\"build-newer-")?;
-    Ok(server)
 }

@@ -39,6 +39,7 @@ mod share;
 mod short_phones;
 mod steps;
 mod translators;
+mod updates;
 mod visibility;
 
 use std::path::Path;
@@ -139,6 +140,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     prerendered::TESTS,
     translators::TESTS,
     offline::TESTS,
+    updates::TESTS,
     sandbox::TESTS,
     steps::TESTS,
     first_visit::TESTS,

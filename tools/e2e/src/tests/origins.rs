@@ -171,7 +171,9 @@ fn confined(browser: &Browser<'_>, server: &TestServer) -> TestResult {
                 parent.postMessage({ raftworks: 1, module }, "*", [port2]);
             });
 
-        const main = "raftworks-web_bg.wasm";
+        const { build } = document.documentElement.dataset;
+        const file = "raftworks-web_bg.wasm";
+        const main = `${build}/${file}`;
         same("the main module is sent", await isSent(main), true);
         for (const name of [
             host + main,
@@ -179,6 +181,11 @@ fn confined(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             `../${main}`,
             `..\\${main}`,
             `%2e%2e/${main}`,
+            `${build}/../${main}`,
+            `cdn/${main}`,
+            `${main}?a`,
+            `${main}\n`,
+            file,
             "embed.html",
             "embed.html?.wasm",
             [main],
@@ -245,7 +252,7 @@ fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const realFetch = fetch.bind(window);
         window.fetch = async (url, options) => {
             if (String(url).endsWith("element-test.raft")) privateRequests++;
-            if (String(url).endsWith("/some/folder/raftworks-web_bg.wasm")) moduleOptions = options;
+            if (/\/some\/folder\/.*_bg\.wasm$/.test(url)) moduleOptions = options;
             const response = await realFetch(url, options);
             const headers = new Headers({ "Content-Security-Policy": policy });
             return Object.defineProperty(response, "headers", { value: headers });

@@ -219,7 +219,7 @@ fn markup(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         await import("/raft-playground.js");
         holdModule();
 
-        // The element builds the poster as soon as it has read both style sheets.
+        // The element builds the poster as soon as it has read the style sheet.
         let reads = 0;
         intercept(/\.css/, async (request) => {
             const { url } = await request();
@@ -228,7 +228,7 @@ fn markup(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const isAccepted = async (markup) => {
             reads = 0;
             const player = withInlinePoster(markup);
-            await until(() => reads === 2);
+            await until(() => reads === 1);
             return !!posterOf(player);
         };
 
@@ -274,7 +274,7 @@ fn uploaded_styles(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         await rejection(withInlinePoster(PLAIN_POSTER, "player=/some/folder/").state());
         same("the requests for another folder's styles", requests, 0);
         await rejection(withInlinePoster(PLAIN_POSTER).state());
-        same("the requests for the styles next to the script", requests, 2);"#;
+        same("the requests for the styles next to the script", requests, 1);"#;
     run(browser, body)?;
     browser.take_console_errors().map(drop)
 }
@@ -425,7 +425,7 @@ fn untrusted(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             subtree: true,
         }});
         await rejection(player.state());
-        same("the redirected requests", (await Promise.all(answers)).length, 3);
+        same("the redirected requests", (await Promise.all(answers)).length, 2);
         same("the redirected poster", isInserted, false);"#
     );
     run(browser, &body)?;

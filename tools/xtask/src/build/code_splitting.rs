@@ -4,11 +4,10 @@
 //! linker's relocations to find the code that is reachable only from each of them. Then
 //! wasm-bindgen processes the main module.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
 
 use crate::TaskResult;
-use crate::build::playground::{DIST, NAME};
+use crate::build::playground::NAME;
 use crate::install::tools;
 use crate::process::{command, run};
 use crate::workspace::target;
@@ -29,8 +28,8 @@ fn unsplit_module() -> PathBuf {
     target(format!("{}/page/{NAME}.wasm", tools::WASM))
 }
 
-/// Replaces Trunk's single module in `dist/` with the split modules.
-pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
+/// Replaces Trunk's single module in `folder` with the split modules, and returns their loader.
+pub(crate) fn split_module(tools: &tools::BuildTools, folder: &Path) -> TaskResult<String> {
     let parts = &target("split");
     // Remove the output of earlier builds.
     let _ = std::fs::remove_dir_all(parts);
@@ -49,18 +48,21 @@ pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
             "--keep-lld-exports",
             "--no-demangle",
         ])
-        .args(["--out-dir", DIST])
+        .arg("--out-dir")
+        .arg(folder)
         .env("PATH", &tools.path))?;
 
-    let glue = Path::new(DIST).join(format!("{NAME}.js"));
+    let glue = folder.join(format!("{NAME}.js"));
     let fail = |error: std::io::Error| format!("{}: {error}", glue.display());
     let script = std::fs::read_to_string(&glue).map_err(fail)?;
     std::fs::write(&glue, import_renamed_loader(&script)?).map_err(fail)?;
 
     let loader = std::fs::read_to_string(parts.join(GENERATED_LOADER))
         .map_err(|error| format!("{GENERATED_LOADER}: {error}"))?;
-    publish(parts, instantiate_from_bytes(&loader)?)
-        .map_err(|error| format!("cannot copy the lazy modules: {error}"))
+    let loader = instantiate_from_bytes(&loader)?;
+    publish(parts, folder, &loader)
+        .map_err(|error| format!("cannot copy the lazy modules: {error}"))?;
+    Ok(loader)
 }
 
 /// Makes the loader work on a host that does not send `application/wasm`, which streaming requires.
@@ -86,29 +88,12 @@ fn import_renamed_loader(glue: &str) -> TaskResult<String> {
     Ok(glue.replace(&generated, &format!("from \"./{LOADER}\"")))
 }
 
-/// Copies the lazy modules under names that contain their hash, so that a tab opened before
-/// an update never loads a module of another build.
-fn publish(parts: &Path, mut loader: String) -> std::io::Result<()> {
-    let folder = Path::new(DIST);
-    for old in lazy_modules(folder)? {
-        std::fs::remove_file(old)?;
-    }
-
+/// Copies the lazy modules and their loader to `folder`.
+fn publish(parts: &Path, folder: &Path, loader: &str) -> std::io::Result<()> {
     for part in lazy_modules(parts)? {
-        let bytes = std::fs::read(&part)?;
-        let name = part.file_stem().unwrap_or_default().to_string_lossy();
-        let hashed = hashed(&name, &bytes) + ".wasm";
-        loader = loader.replace(&format!("{name}.wasm"), &hashed);
-        std::fs::write(folder.join(&hashed), bytes)?;
+        std::fs::copy(&part, folder.join(part.file_name().unwrap_or_default()))?;
     }
     std::fs::write(folder.join(LOADER), loader)
-}
-
-/// Appends a content hash to a name.
-fn hashed(name: &str, bytes: &[u8]) -> String {
-    let mut hasher = DefaultHasher::new();
-    bytes.hash(&mut hasher);
-    format!("{name}-{:016x}", hasher.finish())
 }
 
 /// Lists the lazy modules in a folder.
@@ -129,10 +114,8 @@ fn is_lazy_module(path: &Path) -> bool {
 }
 
 /// Returns the file names of a split point's module and of the chunks that it shares with others.
-pub(crate) fn modules_of(split_point: &str) -> TaskResult<Vec<String>> {
-    let loader = std::fs::read_to_string(Path::new(DIST).join(LOADER))
-        .map_err(|error| format!("{LOADER}: {error}"))?;
-    modules_in_loader(&loader, split_point)
+pub(crate) fn modules_of(loader: &str, split_point: &str) -> TaskResult<Vec<String>> {
+    modules_in_loader(loader, split_point)
         .ok_or_else(|| format!("{LOADER} does not load the split point {split_point}"))
 }
 
@@ -160,11 +143,11 @@ mod tests {
     #[test]
     fn a_split_point_includes_only_its_own_chunks() {
         let loader = r#"
-            const __chunk_10 = makeLoad(() => fetch("./chunk_10-a.wasm"), []);
-            const __chunk_1 = makeLoad(() => fetch("./chunk_1-b.wasm"), []);
-            export const __wasm_split_load_labs = makeLoad(() => fetch("./split_labs-c.wasm"), [__chunk_1]);"#;
+            const __chunk_10 = makeLoad(() => fetch("./chunk_10.wasm"), []);
+            const __chunk_1 = makeLoad(() => fetch("./chunk_1.wasm"), []);
+            export const __wasm_split_load_labs = makeLoad(() => fetch("./split_labs.wasm"), [__chunk_1]);"#;
         let files = modules_in_loader(loader, "labs").unwrap();
-        assert_eq!(files, ["chunk_1-b.wasm", "split_labs-c.wasm"]);
+        assert_eq!(files, ["chunk_1.wasm", "split_labs.wasm"]);
         assert_eq!(modules_in_loader(loader, "panels"), None);
     }
 

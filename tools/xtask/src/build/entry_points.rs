@@ -4,14 +4,19 @@
 //! end-to-end test compares them with the requests of a real browser.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use crate::TaskResult;
-use crate::build::code_splitting;
+use crate::build::playground::DIST;
+use crate::build::{build_folder, code_splitting};
 
 const MANIFEST: &str = "dist/downloads.json";
 
+/// The script that reloads a page whose build is gone.
+pub(crate) const RELOADER: &str = "reload.js";
 /// The files that both the playground and an embed load first.
-pub(crate) const SHELL: [&str; 7] = [
+pub(crate) const SHELL: [&str; 8] = [
+    RELOADER,
     "guard.js",
     "translators.js",
     "boot.js",
@@ -89,14 +94,17 @@ impl EntryPoint {
     }
 }
 
-/// Writes the lists. Call it after splitting the module, and before minifying its loader.
-pub(crate) fn write_manifest() -> TaskResult {
+/// Writes the lists. `loader` is the generated loader of the lazy modules.
+pub(crate) fn write_manifest(loader: &str) -> TaskResult {
     let mut lists = BTreeMap::new();
     for entry in ENTRY_POINTS {
         let fixed = [&entry.files.concat()[..], &SHELL, &MAIN_MODULE].concat();
         let mut files: Vec<String> = fixed.into_iter().map(str::to_owned).collect();
         if let Some(split_point) = entry.split_point {
-            files.extend(code_splitting::modules_of(split_point)?);
+            files.extend(code_splitting::modules_of(loader, split_point)?);
+        }
+        for file in &mut files {
+            *file = build_folder::locate(Path::new(DIST), file)?;
         }
         lists.insert(entry.name, files);
     }

@@ -1,6 +1,7 @@
 //! The `cargo xtask` commands that build the browser playground and the project's website.
 //!
 //! - [`playground`]: the optimized build, which uses [`code_splitting`].
+//! - [`build_folder`]: the folder whose name is the build's hash.
 //! - [`bundles`]: the npm packages of the Build tab.
 //! - [`site`]: the playground together with the book and the API documentation.
 //! - [`findings`]: keeps unreported bugs in other libraries out of the site.
@@ -15,6 +16,7 @@
 //! - [`screenshots`]: screenshots of the playground.
 //! - [`serve`]: the development server.
 
+mod build_folder;
 pub(crate) mod bundles;
 pub(crate) mod code_splitting;
 mod entry_points;

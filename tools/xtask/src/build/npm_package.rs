@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use crate::TaskResult;
 use crate::build::playground::{self, DIST};
 use crate::build::static_pages::FIGURES;
-use crate::build::{bundles, jekyll, notices, offline};
+use crate::build::{build_folder, bundles, jekyll, notices, offline};
 use crate::install::browsers::Browser;
 use crate::install::prerequisites::{NPM, require};
 use crate::install::tools;
-use crate::process::{command, copy_folder, files_in, npm_install, output, run};
+use crate::process::{command, copy_folder, npm_install, output, run};
 use crate::workspace::target;
 
 const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
@@ -61,10 +61,12 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
     let staging = &staging_folder();
     create_empty(staging)?;
 
-    let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
-    for path in SOURCES.into_iter().map(PathBuf::from).chain(assets) {
+    for path in SOURCES.map(Path::new) {
         let copy = staging.join(path.file_name().unwrap_or_default());
-        fs::copy(&path, copy).map_err(with_path(&path))?;
+        fs::copy(path, copy).map_err(with_path(path))?;
+    }
+    for folder in ["", &build_folder::name(Path::new(DIST))?] {
+        copy_assets(&Path::new(DIST).join(folder), &staging.join(folder))?;
     }
     copy_folder(Path::new(DIST).join(FIGURES), &staging.join(FIGURES))?;
 
@@ -145,11 +147,19 @@ fn tarball() -> TaskResult<PathBuf> {
     std::path::absolute(&path).map_err(with_path(&path))
 }
 
-fn is_asset(path: &Path) -> bool {
-    if path.parent() != Some(Path::new(DIST)) {
-        return false;
+/// Copies those files that are directly in `from` and that the player needs.
+fn copy_assets(from: &Path, to: &Path) -> TaskResult {
+    fs::create_dir_all(to).map_err(with_path(to))?;
+    for entry in fs::read_dir(from).map_err(with_path(from))?.flatten() {
+        let path = entry.path();
+        if is_asset(&path) {
+            fs::copy(&path, to.join(entry.file_name())).map_err(with_path(&path))?;
+        }
     }
+    Ok(())
+}
 
+fn is_asset(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let is_playground_only = PLAYGROUND_ONLY_PREFIXES
         .iter()
@@ -205,8 +215,8 @@ mod tests {
     #[test]
     fn the_package_omits_the_build_tab() {
         let is_packed = |name: &&str| is_asset(&Path::new(DIST).join(name));
-        assert!(["boot.js", "split_panels-0f.wasm"].iter().all(is_packed));
-        let own = ["build.css", "split_build-0f.wasm"];
+        assert!(["boot.js", "split_panels.wasm"].iter().all(is_packed));
+        let own = ["build.css", "split_build.wasm"];
         let build = [&bundles::EDITOR[..], &bundles::ENGINE, &own].concat();
         assert_eq!(build.into_iter().find(is_packed), None);
     }

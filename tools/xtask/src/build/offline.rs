@@ -13,7 +13,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::TaskResult;
 use crate::build::entry_points::{MAIN_MODULE, PAGE, SHELL};
-use crate::build::{modules, notices};
+use crate::build::{build_folder, modules, notices};
 use crate::process::files_in;
 
 const LIST: &str = "offline.json";
@@ -21,10 +21,9 @@ const LIST: &str = "offline.json";
 pub(crate) const WORKER: &str = "offline-worker.js";
 const WORKER_SOURCES: &str = "static/offline-worker";
 /// The worker's modules, each after those that it imports.
-const WORKER_MODULES: [&str; 7] = [
+const WORKER_MODULES: [&str; 6] = [
     "network.js",
     "storage.js",
-    "pins.js",
     "saving.js",
     "not-saved.js",
     "versions.js",
@@ -51,7 +50,7 @@ const UNSAVED: [&str; 11] = [
 struct FileList {
     version: String,
     files: BTreeMap<String, SavedFile>,
-    startup: Vec<&'static str>,
+    startup: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -95,13 +94,21 @@ fn list(site: &Path) -> TaskResult<FileList> {
             return Err(format!("{path}: a URL would have to escape this name"));
         }
         let content = fs::read(&file).map_err(|error| format!("{path}: {error}"))?;
+        if content.is_empty() {
+            return Err(format!(
+                "{path}: the worker takes an empty file for a lost one"
+            ));
+        }
         let (hash, bytes) = (hash(&content), content.len());
         files.insert(path, SavedFile { hash, bytes });
     }
 
     // A build without code splitting has no loader.
-    let mut startup = [&SHELL[..], &PAGE, &MAIN_MODULE].concat();
-    startup.retain(|path| files.contains_key(*path));
+    let mut startup = Vec::new();
+    for name in [&SHELL[..], &PAGE, &MAIN_MODULE].concat() {
+        let path = build_folder::locate(site, name)?;
+        startup.extend(files.contains_key(&path).then_some(path));
+    }
 
     let json = serde_json::to_vec(&files).map_err(|error| error.to_string())?;
     Ok(FileList {
@@ -139,7 +146,7 @@ mod tests {
             version(&site).unwrap()
         };
 
-        let first = add("boot.js", "abc");
+        let first = add("build-0f/boot.js", "abc");
         assert_eq!(add("book/index.html", "a"), first);
         assert_eq!(add("raft-playground-0.1.0.tgz", "a"), first);
         let second = add("new/book/module.wasm", "a");
@@ -147,12 +154,19 @@ mod tests {
         assert_ne!(add("new/book/module.wasm", "b"), second);
 
         let list = list(&site).unwrap();
-        assert!(list.files.keys().eq(["boot.js", "new/book/module.wasm"]));
-        assert_eq!(list.files["boot.js"].hash, "ba7816bf8f01cfea");
-        assert_eq!(list.startup, ["boot.js"]);
+        assert!(
+            list.files
+                .keys()
+                .eq(["build-0f/boot.js", "new/book/module.wasm"])
+        );
+        assert_eq!(list.files["build-0f/boot.js"].hash, "ba7816bf8f01cfea");
+        assert_eq!(list.startup, ["build-0f/boot.js"]);
 
-        fs::write(site.join("a b.js"), "").unwrap();
-        assert!(write_list(&site).is_err());
+        for (path, text) in [("a b.js", "a"), ("empty.js", "")] {
+            fs::write(site.join(path), text).unwrap();
+            assert!(write_list(&site).unwrap_err().starts_with(path));
+            fs::remove_file(site.join(path)).unwrap();
+        }
         fs::remove_dir_all(site).unwrap();
     }
 }

@@ -4,7 +4,9 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{bundles, code_splitting, entry_points, figures, jekyll, notices, offline};
+use crate::build::{
+    build_folder, bundles, code_splitting, entry_points, figures, jekyll, notices, offline,
+};
 use crate::install::browsers::{self, Browser};
 use crate::install::tools;
 use crate::process::{build_program, command, files_in, run};
@@ -13,10 +15,6 @@ use crate::process::{build_program, command, files_in, run};
 pub(crate) const DIST: &str = "dist";
 /// Name of the playground's binary.
 pub(crate) const NAME: &str = "raftworks-web";
-const MODULE: &str = "dist/raftworks-web_bg.wasm";
-/// The files that need the hash of the build, and the text in them that stands for it.
-const HASHED_FILES: [&str; 3] = ["dist/boot.js", "dist/embed.html", "dist/embed.js"];
-const BUILD_PLACEHOLDER: &str = "build-unknown";
 /// Compiler flags for the WebAssembly target only, so that build scripts are unaffected.
 const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
@@ -32,23 +30,34 @@ pub(crate) fn build() -> TaskResult {
         .env_remove("RUSTFLAGS")
         .env_remove("CARGO_ENCODED_RUSTFLAGS");
 
+    let mut flags = remap_paths();
     if tools.splitter {
         trunk.args(["--features", code_splitting::FEATURE]);
-        run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK_FLAGS))?;
-        code_splitting::split_module(&tools)?;
-        entry_points::write_manifest()?;
-    } else {
-        run(trunk.env(FLAGS, remap_paths()))?;
-        println!("Built without code splitting; the initial download will be larger.");
+        flags += code_splitting::LINK_FLAGS;
     }
+    run(trunk.env(FLAGS, flags))?;
 
+    // The steps below change the files, and so their hash.
+    let dist = Path::new(DIST);
+    build_folder::rename(dist, build_folder::UNFINISHED)?;
+    let loader = if tools.splitter {
+        let folder = dist.join(build_folder::UNFINISHED);
+        Some(code_splitting::split_module(&tools, &folder)?)
+    } else {
+        println!("Built without code splitting; the initial download will be larger.");
+        None
+    };
     minify(&tools)?;
     figures::prerender_posters()?;
-    write_build_hash()?;
     write_licenses()?;
-    offline::write_list(Path::new(DIST))?;
-    jekyll::opt_out(Path::new(DIST))?;
-    jekyll::check(Path::new(DIST))?;
+    build_folder::finish(dist, &offline::version(dist)?)?;
+
+    if let Some(loader) = loader {
+        entry_points::write_manifest(&loader)?;
+    }
+    offline::write_list(dist)?;
+    jekyll::opt_out(dist)?;
+    jekyll::check(dist)?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }
@@ -95,25 +104,6 @@ fn has_extension(file: &Path, extension: &str) -> bool {
     file.extension() == Some(extension.as_ref())
 }
 
-/// Writes a hash of the playground's files into the scripts that load the modules.
-///
-/// `boot.js` uses it to notice a deployment, and to tell whether the offline copy has its version.
-/// `embed.js` adds it to the main module's URL, or else a
-/// sandboxed player could combine the scripts of this build with a cached module of an earlier one.
-/// The element reads it from `embed.html`, to request that URL early.
-fn write_build_hash() -> TaskResult {
-    let build = format!("build-{}", offline::version(Path::new(DIST))?);
-    for path in HASHED_FILES {
-        let fail = |error: std::io::Error| format!("{path}: {error}");
-        let script = std::fs::read_to_string(path).map_err(fail)?;
-        if !script.contains(BUILD_PLACEHOLDER) {
-            return Err(format!("{path} does not contain {BUILD_PLACEHOLDER}"));
-        }
-        std::fs::write(path, script.replace(BUILD_PLACEHOLDER, &build)).map_err(fail)?;
-    }
-    Ok(())
-}
-
 /// Adds our licenses and those of the linked crates. The bundles bring their own.
 fn write_licenses() -> TaskResult {
     let dist = Path::new(DIST);
@@ -143,7 +133,7 @@ fn remap_paths() -> String {
 
 /// Builds the playground, unless `dist/` already has one.
 pub(crate) fn ensure_built() -> TaskResult {
-    if Path::new(MODULE).is_file() {
+    if build_folder::name(Path::new(DIST)).is_ok_and(|name| name != build_folder::UNFINISHED) {
         println!("Using the playground in {DIST}/; `cargo xtask build` rebuilds it.");
         return Ok(());
     }

@@ -164,6 +164,15 @@ pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
         copy_folder(name, &source.join(name))?;
     }
 
+    std::fs::read_to_string("CHANGELOG.md")
+        .and_then(|text| {
+            std::fs::write(
+                source.join("docs/changelog.md"),
+                text.replace("](docs/", "]("),
+            )
+        })
+        .map_err(|error| format!("CHANGELOG.md: {error}"))?;
+
     let mut mdbook = command("mdbook");
     mdbook.arg("build").arg(source.join("docs"));
     mdbook.arg("--dest-dir").arg(folder);

@@ -11,7 +11,7 @@ use flate2::write::GzEncoder;
 use crate::TaskResult;
 use crate::build::entry_points::{ELEMENT, ENTRY_POINTS, PAGE, SHELL};
 use crate::build::playground::DIST;
-use crate::build::{bundles, code_splitting, figures};
+use crate::build::{build_folder, bundles, code_splitting, figures};
 use crate::install::prerequisites::Host;
 use crate::install::prerequisites::Prerequisite::ReferenceRust;
 use crate::install::tools;
@@ -57,7 +57,8 @@ impl Sizes {
         let mut total = Size::default();
         for name in files.iter().map(AsRef::as_ref) {
             if !self.0.contains_key(name) {
-                let size = size_of(&Path::new(DIST).join(name))?;
+                let dist = Path::new(DIST);
+                let size = size_of(&dist.join(build_folder::locate(dist, name)?))?;
                 self.0.insert(name.to_owned(), size);
             }
             total = total.plus(self.0[name]);
@@ -195,12 +196,11 @@ pub(crate) fn print() -> TaskResult {
 
 fn print_lazy_modules() -> TaskResult {
     println!("Loaded on first use");
-    let modules =
-        code_splitting::lazy_modules(Path::new(DIST)).map_err(|error| error.to_string())?;
+    let folder = Path::new(DIST).join(build_folder::name(Path::new(DIST))?);
+    let modules = code_splitting::lazy_modules(&folder).map_err(|error| error.to_string())?;
     for module in modules {
-        let file = module.file_name().unwrap_or_default().to_string_lossy();
-        let without_hash = file.split('-').next().unwrap_or_default();
-        print_row(without_hash, size_of(&module)?);
+        let name = module.file_stem().unwrap_or_default().to_string_lossy();
+        print_row(&name, size_of(&module)?);
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use super::steps::{
     wait_until_only,
 };
 use crate::browser::{Browser, TestResult, check, check_eq};
-use crate::deployments::{DeploymentHost, version};
+use crate::deployments::{DeploymentHost, build_path, version};
 use crate::http::NetworkFault::{Disconnect, Hang};
 use crate::server::TestServer;
 
@@ -73,8 +73,7 @@ pub(super) fn open_tab(browser: &Browser<'_>, server: &TestServer) -> TestResult
         reload(browser)?;
         check_version(browser, 3)?;
         wait_for_note(browser, "Ready")?;
-        check_load(browser, host, 3)?;
-        wait_for_caches(browser, "v3")?;
+        wait_for_caches(browser, "v1,v3")?;
         check_load_offline(browser, host, 3)
     })
 }
@@ -85,17 +84,16 @@ pub(super) fn figures(browser: &Browser<'_>, server: &TestServer) -> TestResult 
         browser.navigate(&article)?;
         in_figure(browser, 0, || check_version(browser, 1))?;
 
-        // A window that the page opens stays open while the test returns to the page.
+        // Without a connection, a figure gets the saved player, whatever the HTTP cache has.
         deploy(host, server, 2)?;
-        browser.run("window.second = open(location.href)")?;
-        browser.wait("the second tab", "return second.versions?.includes(2)")?;
-        // This brings the first tab to the front again. A hidden one loads no figure.
-        browser.open_window("about:blank", || Ok(()))?;
+        in_figure(browser, 3, || check_version(browser, 2))?;
+        host.fail(Disconnect, "");
         stop_worker(browser)?;
         in_figure(browser, 6, || check_version(browser, 1))?;
 
-        browser.run("second.close()")?;
+        host.repair();
         browser.load(&article)?;
+        check_version(browser, 2)?;
         in_figure(browser, 0, || check_version(browser, 2))
     })
 }
@@ -117,21 +115,26 @@ pub(super) fn earlier_tabs(browser: &Browser<'_>, server: &TestServer) -> TestRe
 
     let host = start_host(server)?;
     visit(browser, &host.url("/raftworks/#tab=labs"))?;
-    deploy(&host, server, 2)?;
+    // This host keeps the earlier build folder.
+    let mut files = version(server.folder(), 1)?;
+    files.extend(version(server.folder(), 2)?);
+    host.deploy(SITE, files);
     check_text(&choose_item(browser, "ready")?, "another version")?;
     host.fail(Disconnect, "");
     browser.click("[data-action=reload]")?;
     browser.wait("the reload", "return !versions.includes(1)")?;
     browser.wait_ready()?;
-
-    // The labs' style sheet is the last one. Firefox reuses that of the earlier page, until the
-    // page has replaced it.
-    let is_current = "return getComputedStyle(document.body).getPropertyValue('--version') == 2";
-    browser.wait("the labs' styles", is_current)?;
+    browser.wait_for("[data-part=gallery]")?;
     check_version(browser, 2)?;
 
-    visit(browser, &host.url("/raftworks/#tab=labs"))?;
-    browser.wait("the labs' styles", is_current).map(drop)
+    // Without that folder, the tab cannot load the dialog, and reloads.
+    let host = start_host(server)?;
+    visit(browser, &host.url(SITE))?;
+    deploy(&host, server, 2)?;
+    browser.run("dispatchEvent(new Event('raftworks:offline'))")?;
+    browser
+        .wait("the reload", "return window.versions?.includes(2)")
+        .map(drop)
 }
 
 pub(super) fn first_download(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -155,16 +158,15 @@ pub(super) fn first_download(browser: &Browser<'_>, server: &TestServer) -> Test
     wait_for_progress(browser)?;
     check_text(&wait_for_state(browser, "failed")?, "interrupted")?;
 
-    // A deployment during the download replaces some of the listed files.
+    // A deployment during the download removes some of the listed files.
     host.repair();
     let mut files = version(server.folder(), 1)?;
-    let mut newer = version(server.folder(), 2)?;
-    files.extend(newer.remove_entry(LATE_FILE));
+    files.remove(&build_path(1, LATE_FILE));
     host.deploy(SITE, files);
     browser.click("[data-action=retry]")?;
     let names_file =
         format!("return document.querySelector('dialog').innerText.includes('{LATE_FILE}')");
-    browser.wait("the mismatch", &names_file)?;
+    browser.wait("the missing file", &names_file)?;
     wait_until_only(browser, "")?;
 
     deploy(&host, server, 1)?;
@@ -215,14 +217,16 @@ pub(super) fn failed_update(browser: &Browser<'_>, server: &TestServer) -> TestR
         check_load(browser, host, 2)?;
         wait_for_note(browser, "Outdated")?;
 
-        // This tab gets no file of the saved version, nor of a later one.
-        let fetch = format!("return fetch('{LATE_FILE}').then(() => 'loaded', () => 'failed')");
-        check_eq("a missing file", browser.run(&fetch)?, json!("failed"))?;
+        // The worker forgets the failure, but the storage still tells.
+        stop_worker(browser)?;
+        check_text(&choose_item(browser, "outdated")?, "interrupted")?;
+        host.fail(Disconnect, "");
+        stop_worker(browser)?;
+        check_load(browser, host, 1)?;
+        wait_for_note(browser, "Outdated")?;
+
         host.repair();
         deploy(host, server, 3)?;
-        check_eq("a replaced file", browser.run(&fetch)?, json!("failed"))?;
-
-        check_load_offline(browser, host, 1)?;
         check_load(browser, host, 3)?;
         wait_for_note(browser, "Ready")?;
         check_load_offline(browser, host, 3)
@@ -232,7 +236,7 @@ pub(super) fn failed_update(browser: &Browser<'_>, server: &TestServer) -> TestR
 pub(super) fn half_deployed(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     with_copy(browser, server, |browser, host| {
         let mut files = version(server.folder(), 2)?;
-        files.extend(version(server.folder(), 1)?.remove_entry("raftworks-web.js"));
+        files.remove(&build_path(2, "raftworks-web.js"));
         host.deploy(SITE, files);
         check_load(browser, host, 1)?;
         wait_for_note(browser, "Outdated")?;
@@ -242,27 +246,101 @@ pub(super) fn half_deployed(browser: &Browser<'_>, server: &TestServer) -> TestR
     })
 }
 
-/// A host that rewrites pages, or that has no list anymore, still gets its new version shown.
+/// A host that rewrites scripts, or that has no list anymore, still gets its new version shown.
 pub(super) fn unusable_list(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     with_copy(browser, server, |browser, host| {
         let mut files = version(server.folder(), 2)?;
         files
-            .entry("index.html".to_owned())
+            .entry(build_path(2, "boot.js"))
             .or_default()
-            .extend(b"<!-- analytics -->");
+            .extend(b"// minified");
         host.deploy(SITE, files);
         check_load(browser, host, 2)?;
+        check_text(&choose_item(browser, "outdated")?, "boot.js differs")?;
 
         let mut files = version(server.folder(), 3)?;
         files.remove("offline.json");
         host.deploy(SITE, files);
         reload(browser)?;
         check_version(browser, 3)?;
+        wait_for_note(browser, "Outdated")?;
 
         // Another program may have taken the port.
         host.deploy(SITE, [].into());
         reload(browser)?;
         check_version(browser, 1)
+    })
+}
+
+/// Netlify removes `.html` from links, and Cloudflare adds a script.
+pub(super) fn rewritten_pages(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    with_copy(browser, server, |browser, host| {
+        let mut files = version(server.folder(), 2)?;
+        for page in files
+            .values_mut()
+            .filter(|file| file.starts_with(b"<!doctype"))
+        {
+            let html = String::from_utf8_lossy(page).replace(".html\"", "\"");
+            *page = (html + "<!-- analytics -->").into();
+        }
+        host.deploy(SITE, files);
+        check_load(browser, host, 2)?;
+        wait_for_note(browser, "Ready")?;
+        check_load_offline(browser, host, 2)?;
+
+        // A page of another build is still refused.
+        let mut files = version(server.folder(), 3)?;
+        files.extend(version(server.folder(), 2)?.remove_entry("learn/index.html"));
+        host.deploy(SITE, files);
+        check_load(browser, host, 3)?;
+        check_text(&choose_item(browser, "outdated")?, "learn/index.html")
+    })
+}
+
+/// The new host sends no CORS headers.
+pub(super) fn moved_host(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    with_copy(browser, server, |browser, host| {
+        let new_host = DeploymentHost::start()?;
+        deploy(&new_host, server, 2)?;
+        host.move_to(&new_host);
+        check_load(browser, host, 2)?;
+        check_eq(
+            "the URL",
+            browser.run("return origin")?,
+            json!(new_host.url("")),
+        )
+    })
+}
+
+/// An earlier download has left files that Firefox stored empty.
+pub(super) fn empty_files(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    with_copy(browser, server, |browser, host| {
+        let script = r"
+            const folder = new URL('.', location);
+            return caches.open(`raftworks-offline ${folder} version v2`).then((cache) =>
+                Promise.all(arguments[0].map((path) => cache.put(folder + path, new Response()))));";
+        let paths = [
+            "index.html",
+            "offline.json",
+            &build_path(2, "boot.js"),
+            &build_path(2, LATE_FILE),
+        ];
+        browser.run_with(script, &json!([paths]))?;
+
+        deploy(host, server, 2)?;
+        check_load(browser, host, 2)?;
+        wait_for_note(browser, "Ready")?;
+        host.fail(Disconnect, "");
+        check_load(browser, host, 2)?;
+        let size = format!(
+            "return fetch('{}').then((file) => file.blob()).then(({{ size }}) => size > 0)",
+            build_path(2, LATE_FILE)
+        );
+        check_eq(
+            "the late file has content",
+            browser.run(&size)?,
+            json!(true),
+        )
     })
 }
 

@@ -29,13 +29,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
     case("offline_copies_on_one_host_are_separate", neighbors),
     case("offline_item_says_why_it_is_unavailable", unavailable),
     case("offline_tab_keeps_its_version", faults::open_tab),
-    case("offline_figure_runs_its_pages_version", faults::figures),
+    case("offline_figure_runs_one_version", faults::figures),
     case("offline_earlier_tabs_join_the_copy", faults::earlier_tabs),
     case("offline_first_download_fails", faults::first_download),
     case("offline_first_download_resumes", faults::closed_browser),
     case("offline_update_fails", faults::failed_update),
     case("offline_deployment_is_half_done", faults::half_deployed),
     case("offline_host_drops_the_list", faults::unusable_list),
+    case("offline_host_rewrites_pages", faults::rewritten_pages),
+    case("offline_host_moves", faults::moved_host),
+    case("offline_empty_files_are_replaced", faults::empty_files),
     case("offline_storage_is_full", faults::full_storage),
     case("offline_network_hangs", faults::hanging_network),
 ];
@@ -154,18 +157,10 @@ fn embeds(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     save_copy(browser, &host.url(SITE))?;
     deploy(&host, server, 2)?;
 
-    // An embed may use the HTTP cache, so it is asked for a file that bypasses that.
-    let fetch = "return fetch('version.txt', { cache: 'reload' }).then((file) => file.json())";
-    let check_embed = || check_eq("the embed's version", browser.run(fetch)?, json!(2));
     for path in ["/other.html", "/raftworks/book/other.html"] {
         browser.navigate(&host.url(path))?;
-        in_figure(browser, 0, check_embed)?;
+        in_figure(browser, 0, || check_version(browser, 2))?;
     }
-    visit(
-        browser,
-        &host.url("/raftworks/embed.html?scenario=leader-crash"),
-    )?;
-    check_embed()?;
     steps::wait_for_caches(browser, "v1")
 }
 

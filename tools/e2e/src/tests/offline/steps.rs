@@ -142,7 +142,7 @@ pub(super) fn wait_until_only(browser: &Browser<'_>, caches: &str) -> TestResult
 pub(super) fn wait_for_caches(browser: &Browser<'_>, expected: &str) -> TestResult {
     let script = format!(
         r"return caches.keys().then((names) =>
-            names.flatMap((name) => name.split(' version ').slice(1)).join() === '{expected}');"
+            names.flatMap((name) => name.split(' version ').slice(1)).sort().join() === '{expected}');"
     );
     browser.wait(expected, &script).map(drop)
 }
@@ -154,7 +154,7 @@ pub(super) fn check_version(browser: &Browser<'_>, expected: u32) -> TestResult 
         r"
         const root = document.documentElement;
         const style = getComputedStyle(root).getPropertyValue('--version');
-        const file = new URL('version.txt', document.querySelector('[rel=icon]').href);
+        const file = new URL('version.txt', document.querySelector('[rel=stylesheet]').href);
         return fetch(file)
             .then((response) => response.text())
             .then((late) => [...new Set([root.dataset.version, style, ...versions, late].map(Number))]);",
@@ -166,7 +166,7 @@ pub(super) fn check_version(browser: &Browser<'_>, expected: u32) -> TestResult 
 pub(super) fn check_worker_version(browser: &Browser<'_>, expected: u32) -> TestResult {
     let version = browser.run(
         r"
-        window.probe ??= new Worker('probe.js');
+        window.probe ??= new Worker(`${document.documentElement.dataset.build}/probe.js`);
         probe.postMessage(null);
         return new Promise((resolve) => (probe.onmessage = ({ data }) => resolve(data)));",
     )?;
