@@ -10,13 +10,13 @@ fn section(property: Property) -> String {
         "-" => String::new(),
         source => format!(" · Source: {source}"),
     };
+    let class = format!("{:?}", property.class()).replace("Rule", "Invariant");
     format!(
-        "{}: {}\n\n{}\n\nKey: `{}` · Class: {:?}{source} · Checked on: {} · Cost: {}\n",
+        "{}: {}\n\n{}\n\nKey: `{}` · Class: {class}{source} · Checked on: {} · Cost: {}\n",
         property.number(),
         property.name(),
         property.statement(),
         property.key(),
-        property.class(),
         property.checked_at(),
         property.cost(),
     )
