@@ -64,7 +64,7 @@ const TOURS: &[Tour] = &[
     (
         "index.html",
         &[
-            "raftworks.pause()",
+            "raftworks.pause(); raftworks.seekTime(300000)",
             r"
             await press('[data-command=crash-leader]');
             raftworks.pause();
