@@ -115,10 +115,10 @@ fn leader_counts_only_its_durable_entries_toward_commit() {
 #[test]
 fn leader_commits_before_its_own_write_but_applies_after() {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
-    cluster.elect(1, 2, &[1, 2, 3]);
+    cluster.campaign_until(1, 2, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);
 
-    cluster.slow_disks.insert(1);
+    cluster.host(1).disk_is_stalled = true;
     let position = cluster.host(1).propose(b"x");
     cluster.exchange(|_| true);
     let leader = cluster.host(1);

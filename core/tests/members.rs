@@ -15,7 +15,7 @@ const ALL: [u64; 3] = [1, 2, 3];
 /// Returns a three-server cluster with server 1 as leader.
 fn elected_cluster() -> Cluster {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
-    cluster.elect(1, 2, &ALL);
+    cluster.campaign_until(1, 2, &ALL);
     cluster.heartbeat_among(1, &ALL);
     cluster
 }

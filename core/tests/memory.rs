@@ -26,7 +26,7 @@ fn refill_commands(message: &mut TestMessage, disk: &[Entry<Bytes>]) -> u64 {
 #[test]
 fn lagging_follower_receives_commands_evicted_from_memory() {
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
-    cluster.elect(1, 1, &[1, 2]);
+    cluster.campaign_until(1, 1, &[1, 2]);
     for entry in entries_after(1, &[1; ENTRIES as usize]) {
         let command = entry.command().cloned().unwrap_or_default();
         cluster.host(1).propose(&command);

@@ -50,7 +50,7 @@ fn full_window() -> Cluster {
         config.max_messages_in_flight = 2;
     };
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], narrow);
-    cluster.elect(1, 2, &[1, 2, 3]);
+    cluster.campaign_until(1, 2, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);
     for command in 0..5 {
         cluster.host(1).propose(&[command]);

@@ -264,7 +264,7 @@ fn election_timer_resets_report_their_deadline() {
 fn proposal_status_tracks_commit_overwrite_and_compaction() {
     use ProposalStatus::{Committed, Compacted, Overwritten, Pending, Undecided};
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
-    cluster.elect(1, 1, &[1, 2, 3]);
+    cluster.campaign_until(1, 1, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);
     let lost = cluster.host(1).propose(b"never leaves server 1");
     let later = cluster.host(1).propose(b"nor does this");
@@ -275,7 +275,7 @@ fn proposal_status_tracks_commit_overwrite_and_compaction() {
     assert_eq!(status(&mut cluster, 1, lost), Pending);
     assert_eq!(status(&mut cluster, 2, lost), Undecided);
 
-    cluster.elect(2, 2, &[2, 3]);
+    cluster.campaign_until(2, 2, &[2, 3]);
     let kept = cluster.host(2).propose(b"kept");
     assert_eq!(kept, at(2, 3));
     assert_eq!(

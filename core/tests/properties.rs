@@ -16,7 +16,7 @@ const ALL: &[u64] = &[1, 2, 3];
 /// Returns three servers, of which the first leads and has heard only from `reachable`.
 fn cluster(reachable: &[u64], adjust: impl Fn(&mut Config)) -> Cluster {
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], adjust);
-    cluster.elect(1, 1, reachable);
+    cluster.campaign_until(1, 1, reachable);
     cluster.heartbeat_among(1, reachable);
     cluster
 }

@@ -52,7 +52,7 @@ fn only_a_member_may_campaign() {
 #[test]
 fn the_confirmed_round_advances_only_with_a_quorum() {
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
-    cluster.elect(1, 1, &[1, 2]);
+    cluster.campaign_until(1, 1, &[1, 2]);
     cluster.heartbeat_among(1, &[1, 2]);
     let confirmed = cluster.host(1).server.confirmed_round();
     assert!(confirmed > Round(0));

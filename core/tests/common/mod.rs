@@ -11,8 +11,11 @@ use raftworks_core::{
     SnapshotWrite, Term, Time, Write, WriteId,
 };
 
+use machine::StateMachine;
+
 pub(crate) mod cluster;
 pub(crate) mod invariants;
+pub(crate) mod machine;
 
 pub(crate) type Bytes = Vec<u8>;
 
@@ -148,8 +151,16 @@ pub(crate) struct Host {
     pub(crate) server: TestServer,
     /// The server's local time.
     pub(crate) now: Time,
+    /// The configuration that the server starts with if its disk has none.
+    pub(crate) initial: Configuration,
     /// The durable state, which survives a crash.
     pub(crate) disk: Saved<Bytes>,
+    /// Whether [`Host::drive`] leaves writes pending.
+    pub(crate) disk_is_stalled: bool,
+    /// Whether the disk keeps the entries that it is allowed to delete.
+    pub(crate) skips_compaction: bool,
+    /// Without a state machine, snapshots are filler bytes that are never stored.
+    pub(crate) machine: Option<StateMachine>,
     /// Writes that have been requested but have not reached the disk, oldest first.
     pub(crate) pending_writes: VecDeque<DiskWrite>,
     /// Writes that have reached the disk but have not been reported to the server.
@@ -184,11 +195,15 @@ impl Host {
         seed: u64,
         now: Time,
     ) -> Host {
-        let server = Server::new(config, configuration, disk.clone(), seed, now);
+        let server = Server::new(config, configuration.clone(), disk.clone(), seed, now);
         Host {
             server: server.expect("a disk that a server wrote"),
             now,
+            initial: configuration,
             disk,
+            disk_is_stalled: false,
+            skips_compaction: false,
+            machine: None,
             pending_writes: VecDeque::new(),
             unreported_writes: Vec::new(),
             sent: Vec::new(),
@@ -196,6 +211,18 @@ impl Host {
             restored: Vec::new(),
             reads: Vec::new(),
         }
+    }
+
+    /// Starts a server of a new cluster with an empty disk. If `bootstrap` does not contain it, it
+    /// waits to be added.
+    pub(crate) fn bootstrap(config: Config, bootstrap: &Configuration) -> Host {
+        let initial = if bootstrap.contains(config.id) {
+            bootstrap.clone()
+        } else {
+            Configuration::joining()
+        };
+        let seed = config.id.0;
+        Host::with_configuration(config, initial, Saved::default(), seed)
     }
 
     /// Starts server `id` of a cluster of `size` from `disk`, with the default settings.
@@ -223,6 +250,25 @@ impl Host {
         self.sent.clear();
         assert!(self.server.is_leader(), "all votes are a majority");
         self
+    }
+
+    /// Restarts the server from its disk, losing its volatile state and pending writes. The state
+    /// machine's state survives only if `disk.applied` is set.
+    pub(crate) fn restart(&mut self, seed: u64) {
+        if let Some(machine) = &mut self.machine
+            && self.disk.applied == Index::ZERO
+        {
+            machine.state.clear();
+        }
+
+        let config = self.server.config().clone();
+        let initial = self.initial.clone();
+        *self = Host {
+            disk_is_stalled: self.disk_is_stalled,
+            skips_compaction: self.skips_compaction,
+            machine: self.machine.take(),
+            ..Host::starting_at(config, initial, self.disk.clone(), seed, self.now)
+        };
     }
 
     pub(crate) fn message_from(&self, from: u64, term: u64, body: Body<Bytes>) -> TestMessage {
@@ -283,21 +329,37 @@ impl Host {
                 Output::Send(message) => self.sent.push(message),
                 Output::SendSnapshot {
                     message,
+                    snapshot,
+                    offset,
                     size_bytes,
-                    ..
                 } => {
-                    let chunk = vec![7; size_bytes as usize];
+                    let chunk = match &self.machine {
+                        Some(machine) => machine.read_chunk(&snapshot, offset, size_bytes),
+                        None => vec![7; size_bytes as usize],
+                    };
                     self.sent.push(message.with_data(chunk));
                 }
                 Output::Restore(snapshot) => {
+                    if let Some(machine) = &mut self.machine {
+                        machine.restore(&snapshot);
+                    }
                     self.applied.clear();
                     self.restored.push(snapshot.last);
                 }
-                Output::Read { read, index } => self.reads.push((read, Ok(index))),
+                Output::Read { read, index } => {
+                    if let Some(machine) = &self.machine {
+                        machine.check_read(read);
+                    }
+                    self.reads.push((read, Ok(index)));
+                }
                 Output::ReadRefused { read, reason } => self.reads.push((read, Err(reason))),
                 Output::Apply { first, last } => {
-                    let entries = self.server.log().range(first, last).cloned();
-                    self.applied.extend(entries);
+                    for entry in self.server.log().range(first, last) {
+                        if let Some(machine) = &mut self.machine {
+                            machine.apply(entry);
+                        }
+                        self.applied.push(entry.clone());
+                    }
                 }
             }
         }
@@ -306,9 +368,18 @@ impl Host {
     /// Persists the oldest pending write without telling the server. Returns `false` if there is
     /// none.
     pub(crate) fn persist_next_write(&mut self) -> bool {
-        let Some(write) = self.pending_writes.pop_front() else {
+        let Some(mut write) = self.pending_writes.pop_front() else {
             return false;
         };
+
+        if let Some(machine) = &mut self.machine
+            && let Some(snapshot) = &write.snapshot
+        {
+            machine.write_chunk(snapshot);
+        }
+        if self.skips_compaction {
+            write.compact = None;
+        }
         write.apply(&mut self.disk);
         self.unreported_writes.push(write.id);
         true
@@ -339,6 +410,15 @@ impl Host {
     pub(crate) fn flush(&mut self) {
         self.poll();
         while self.persist_next_write() || self.report_write(0) {}
+    }
+
+    /// Polls the outputs, and completes writes unless the disk is stalled.
+    pub(crate) fn drive(&mut self) {
+        if self.disk_is_stalled {
+            self.poll();
+        } else {
+            self.flush();
+        }
     }
 
     /// Completes all writes, then drains the sent messages as `(recipient, term, body)`.

@@ -2,12 +2,12 @@
 
 use raftworks_core::{Change, Quorums, ReadKind, ServerId};
 
-use super::cluster::Cluster;
-use super::{ALL, is_among, is_vote, members, with_leases};
+use super::{ALL, cluster_of, members, three_voters, with_leases};
+use crate::common::cluster::{is_among, is_vote};
 
 #[test]
 fn vote_in_known_term_not_persisted() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.campaign(2);
     cluster.campaign(3);
 
@@ -25,21 +25,21 @@ fn vote_in_known_term_not_persisted() {
 
 #[test]
 fn slow_vote_times_out() {
-    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 != 3);
+    let mut cluster = three_voters(|config| config.campaigns = config.id.0 != 3);
 
     // Server 1 is down, and each write of server 2 takes 400 ms.
-    cluster.node(2).disk_is_stalled = true;
+    cluster.host(2).disk_is_stalled = true;
     let mut busy_ms = 0;
     for _ in 0..1000 {
         cluster.wait(10);
-        if !cluster.node(2).pending_writes.is_empty() {
+        if !cluster.host(2).pending_writes.is_empty() {
             busy_ms += 10;
             if busy_ms % 400 == 0 {
-                cluster.complete_write(2);
+                cluster.host(2).complete_write();
             }
         }
 
-        let now = cluster.now;
+        let now = cluster.host(2).now;
         cluster.server(2).advance(now);
         cluster.exchange_among(&[2, 3]);
     }
@@ -53,7 +53,7 @@ fn election_ignores_custom_quorum() {
         election: 3,
         commit: 1,
     });
-    let mut cluster = Cluster::with_members(&members.expect("valid members"), |_| {});
+    let mut cluster = cluster_of(&members.expect("valid members"), |_| {});
 
     cluster.write(1, b"a", &[]);
     cluster.campaign(2);
@@ -63,7 +63,7 @@ fn election_ignores_custom_quorum() {
 #[test]
 fn pre_vote_wakes_no_learner() {
     let members = members(&[1, 2, 4]).with_learners(vec![ServerId(3)]);
-    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
+    let mut cluster = cluster_of(&members.expect("valid members"), |config| {
         config.pre_vote = true;
     });
 
@@ -80,7 +80,7 @@ fn pre_vote_wakes_no_learner() {
 
 #[test]
 fn requested_election_is_a_transfer() {
-    let mut cluster = Cluster::new(with_leases);
+    let mut cluster = three_voters(with_leases);
     for _ in 0..4 {
         cluster.heartbeat(1);
         cluster.exchange_among(&[1, 2]);
@@ -97,11 +97,11 @@ fn requested_election_is_a_transfer() {
 
 #[test]
 fn ineligible_target_takes_over() {
-    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 != 3);
+    let mut cluster = three_voters(|config| config.campaigns = config.id.0 != 3);
     cluster.write(1, b"a", ALL);
 
     // The leader cannot know that server 3 must never lead.
-    let now = cluster.now;
+    let now = cluster.host(1).now;
     let started = cluster.server(1).transfer_leadership(now, ServerId(3));
     started.expect("a target that appears eligible");
 
@@ -111,7 +111,7 @@ fn ineligible_target_takes_over() {
 
 #[test]
 fn campaigns_not_switched_back_on() {
-    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 == 1);
+    let mut cluster = three_voters(|config| config.campaigns = config.id.0 == 1);
 
     // Server 1 fails, and the operator lets the others campaign.
     for id in [2, 3] {

@@ -1,13 +1,17 @@
 //! Witnesses for mutants of membership changes and quorums.
 
-use raftworks_core::{Body, Change, Leave, Quorums, ServerId};
+use raftworks_core::{Body, Change, Config, Leave, Quorums, ServerId};
 
-use super::cluster::Cluster;
-use super::{ALL, chunk_offset, is_acknowledgment_from, is_among, members, without_catch_up};
+use super::{
+    ALL, chunk_offset, cluster_of, delay_snapshot, is_acknowledgment_from, members, three_voters,
+    without_catch_up,
+};
+use crate::common::cluster::is_among;
+use crate::common::{Host, voters};
 
 #[test]
 fn outgoing_voters_not_asked() {
-    let mut cluster = Cluster::new(without_catch_up);
+    let mut cluster = three_voters(without_catch_up);
     let members = members(&[4, 5, 6]);
     let leave = Leave::OnRequest;
     cluster.change(1, Change::Replace { members, leave });
@@ -22,7 +26,7 @@ fn outgoing_voters_not_asked() {
 
 #[test]
 fn inherited_joint_never_left() {
-    let mut cluster = Cluster::new(without_catch_up);
+    let mut cluster = three_voters(without_catch_up);
     let members = members(&[2, 3, 4]);
     let leave = Leave::Automatic;
     cluster.change(1, Change::Replace { members, leave });
@@ -42,12 +46,12 @@ fn inherited_joint_never_left() {
 
 #[test]
 fn aborted_transfer_stays_joint() {
-    let mut cluster = Cluster::new(without_catch_up);
+    let mut cluster = three_voters(without_catch_up);
     let members = members(&[1, 2, 4]);
     let leave = Leave::Automatic;
     cluster.change(1, Change::Replace { members, leave });
 
-    let now = cluster.now;
+    let now = cluster.host(1).now;
     let started = cluster.server(1).transfer_leadership(now, ServerId(3));
     started.expect("an eligible target");
 
@@ -58,12 +62,12 @@ fn aborted_transfer_stays_joint() {
 
 #[test]
 fn new_commit_quorum_unchecked() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     let change = Change::SetQuorums(Quorums {
         election: 3,
         commit: 1,
     });
-    let now = cluster.now;
+    let now = cluster.host(1).now;
 
     // The leader may refuse the change, but must not lose what it commits.
     let _ = cluster.server(1).change_configuration(now, change);
@@ -73,14 +77,15 @@ fn new_commit_quorum_unchecked() {
 
 #[test]
 fn large_quorum_needs_one_more() {
-    let mut cluster = Cluster::new(without_catch_up);
-    let voters: Vec<u64> = (1..=17).collect();
-    let majority = &voters[..9];
-    while cluster.nodes.len() < majority.len() {
-        cluster.start_server();
+    let mut cluster = three_voters(without_catch_up);
+    let ids: Vec<u64> = (1..=17).collect();
+    let majority = &ids[..9];
+    for &id in &majority[ALL.len()..] {
+        let config = Config::new(ServerId(id));
+        cluster.hosts.push(Host::bootstrap(config, &voters(3)));
     }
 
-    let members = members(&voters);
+    let members = members(&ids);
     let leave = Leave::Automatic;
     cluster.change(1, Change::Replace { members, leave });
     cluster.propose(1, b"a");
@@ -97,7 +102,7 @@ fn large_quorum_needs_one_more() {
 
 #[test]
 fn first_truncated_configuration_stays() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.change(1, Change::Remove(ServerId(3)));
     cluster.exchange_among(&[]);
 
@@ -112,10 +117,10 @@ fn first_truncated_configuration_stays() {
 
 #[test]
 fn kept_log_loses_configurations() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.write(1, b"a", &[1, 2]);
     cluster.take_snapshot(1);
-    cluster.delay_snapshot(ALL);
+    delay_snapshot(&mut cluster, ALL);
     cluster.release(|message| chunk_offset(message).is_none());
     cluster.exchange_among(&[1, 3]);
 
@@ -133,7 +138,7 @@ fn kept_log_loses_configurations() {
 
 #[test]
 fn uncommitted_removal_reported() {
-    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |_| {});
+    let mut cluster = cluster_of(&members(&[1, 2, 3, 4, 5]), |_| {});
     cluster.change(1, Change::Remove(ServerId(5)));
     cluster.exchange_among(&[1, 5]);
     let is_shut_down = cluster.server(5).was_removed();
@@ -145,7 +150,7 @@ fn uncommitted_removal_reported() {
 
 #[test]
 fn catch_up_clock_not_restarted() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.change(1, Change::AddLearner(ServerId(4)));
     cluster.run(&[1, 2, 3]);
 

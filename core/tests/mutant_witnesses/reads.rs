@@ -1,13 +1,17 @@
 //! Witnesses for mutants of ReadIndex and lease reads.
 
-use raftworks_core::{Body, Index, Message, ReadKind, ServerId};
+use raftworks_core::{Body, Index, ReadKind, ServerId};
 
-use super::cluster::Cluster;
-use super::{ALL, Bytes, chunk_offset, is_acknowledgment, is_among, members, with_leases};
+use super::{
+    ALL, chunk_offset, cluster_of, delay_snapshot, is_acknowledgment, members, three_voters,
+    with_leases,
+};
+use crate::common::TestMessage;
+use crate::common::cluster::is_among;
 
 #[test]
 fn idle_pass_reopens_round() {
-    let mut cluster = Cluster::new(|config| config.max_messages_in_flight = 1);
+    let mut cluster = three_voters(|config| config.max_messages_in_flight = 1);
     cluster.heartbeat(1);
     cluster.exchange(|message| !is_acknowledgment(message));
 
@@ -25,7 +29,7 @@ fn idle_pass_reopens_round() {
 
 #[test]
 fn unconfirmed_read_outlives_term() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.server(1).apply_up_to(Index(1));
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
@@ -41,8 +45,8 @@ fn unconfirmed_read_outlives_term() {
 
 #[test]
 fn read_reply_matches_oldest_read() {
-    let is_reply = |message: &Message<Bytes>| matches!(message.body, Body::ReadIndexReply { .. });
-    let mut cluster = Cluster::new(|_| {});
+    let is_reply = |message: &TestMessage| matches!(message.body, Body::ReadIndexReply { .. });
+    let mut cluster = three_voters(|_| {});
 
     cluster.read(3, ReadKind::Index);
     cluster.release(|_| true);
@@ -58,14 +62,14 @@ fn read_reply_matches_oldest_read() {
 
 #[test]
 fn forwarded_read_uses_commit_index() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.write(1, b"a", &[1, 2]);
 
     // Server 2 is elected, but cannot commit because its disk stalls.
     cluster.campaign(2);
     cluster.send_without_polling(2, 3);
     cluster.send_without_polling(3, 2);
-    cluster.node(2).disk_is_stalled = true;
+    cluster.host(2).disk_is_stalled = true;
     cluster.exchange_among(&[2, 3]);
 
     cluster.read(3, ReadKind::Index);
@@ -75,11 +79,11 @@ fn forwarded_read_uses_commit_index() {
 
 #[test]
 fn stale_chunk_round_echoed() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.write(1, b"a", &[1, 2]);
     cluster.take_snapshot(1);
     for _ in 0..5 {
-        cluster.delay_snapshot(ALL);
+        delay_snapshot(&mut cluster, ALL);
     }
 
     // The chunks arrive in server 1's next term, and the replies after it has been deposed.
@@ -99,7 +103,7 @@ fn stale_chunk_round_echoed() {
 #[test]
 fn deadline_omits_read_timeout() {
     let members = members(&[1, 2, 3]).with_learners(vec![ServerId(4)]);
-    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
+    let mut cluster = cluster_of(&members.expect("valid members"), |config| {
         config.max_pending_reads = 1;
     });
 
@@ -107,21 +111,21 @@ fn deadline_omits_read_timeout() {
     cluster.read(4, ReadKind::Index);
     for _ in 0..200 {
         cluster.heartbeat(1);
-        let now = cluster.now;
+        let now = cluster.host(4).now;
         if cluster.server(4).deadline().is_some_and(|at| at <= now) {
             cluster.server(4).advance(now);
         }
         cluster.exchange_among(ALL);
     }
 
-    let now = cluster.now;
+    let now = cluster.host(4).now;
     let read = cluster.server(4).read(now, ReadKind::Index);
     read.expect("the lost read no longer blocks others");
 }
 
 #[test]
 fn old_round_starts_longer_lease() {
-    let mut cluster = Cluster::new(with_leases);
+    let mut cluster = three_voters(with_leases);
     cluster.heartbeat(1);
     cluster.exchange(|message| !is_acknowledgment(message));
 
@@ -142,7 +146,7 @@ fn old_round_starts_longer_lease() {
 
 #[test]
 fn lease_read_before_first_commit() {
-    let mut cluster = Cluster::new(with_leases);
+    let mut cluster = three_voters(with_leases);
     cluster.write(1, b"a", &[1, 2]);
     cluster.wait(200);
 
@@ -157,7 +161,7 @@ fn lease_read_before_first_commit() {
 
 #[test]
 fn lease_starts_one_round_late() {
-    let mut cluster = Cluster::new(with_leases);
+    let mut cluster = three_voters(with_leases);
     cluster.heartbeat(1);
     cluster.exchange(|message| !is_acknowledgment(message));
 
@@ -172,7 +176,7 @@ fn lease_starts_one_round_late() {
 
 #[test]
 fn enabled_lease_uses_old_rounds() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
 

@@ -2,12 +2,11 @@
 
 use raftworks_core::{Body, Index};
 
-use super::ALL;
-use super::cluster::Cluster;
+use super::{ALL, three_voters};
 
 #[test]
 fn reordered_rejection_is_data_loss() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
 
     // The second request overtakes the first, and the replies are reordered too.
     cluster.write(1, b"a", &[]);
@@ -23,7 +22,7 @@ fn reordered_rejection_is_data_loss() {
 
 #[test]
 fn abandoned_bytes_stay_in_flight() {
-    let mut cluster = Cluster::new(|config| config.max_bytes_in_flight = 4);
+    let mut cluster = three_voters(|config| config.max_bytes_in_flight = 4);
     for command in [b"ab", b"cd"] {
         cluster.write(1, command, &[]);
         cluster.run(ALL);
@@ -36,7 +35,7 @@ fn abandoned_bytes_stay_in_flight() {
 
 #[test]
 fn probe_stuck_at_log_base() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.write(1, b"x", &[]);
     cluster.elect(2, &[2, 3]);
     cluster.run(&[2, 3]);
@@ -57,7 +56,7 @@ fn probe_stuck_at_log_base() {
 
 #[test]
 fn compacted_previous_rejected() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
 
     // A heartbeat overtakes an entry on the way to server 3, whose rejection is delayed.
     cluster.write(1, b"a", &[1, 2]);
@@ -78,7 +77,7 @@ fn compacted_previous_rejected() {
 
 #[test]
 fn truncation_keeps_cut_chunk() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     for _ in 0..70 {
         cluster.write(1, b"x", &[]);
     }
@@ -93,7 +92,7 @@ fn truncation_keeps_cut_chunk() {
 
 #[test]
 fn unload_evicts_unapplied() {
-    let mut cluster = Cluster::new(|_| {});
+    let mut cluster = three_voters(|_| {});
     cluster.server(1).apply_up_to(Index(2));
     cluster.write(1, b"a", ALL);
     cluster.write(1, b"b", ALL);

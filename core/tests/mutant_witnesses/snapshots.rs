@@ -1,20 +1,27 @@
 //! Witnesses for mutants of snapshot transfers.
 
-use raftworks_core::{Index, Message};
+use raftworks_core::Index;
 
-use super::cluster::Cluster;
-use super::node::file_name;
-use super::{ALL, Bytes, chunk_offset, members, with_small_chunks};
+use super::{ALL, chunk_offset, cluster_of, members, three_voters, with_small_chunks};
+use crate::common::TestMessage;
+use crate::common::cluster::Cluster;
+use crate::common::machine::file_name;
+
+/// Sends server 3 the first four bytes of leader 1's snapshot.
+fn start_snapshot_transfer(cluster: &mut Cluster) {
+    cluster.heartbeat(1);
+    cluster.exchange(|message| chunk_offset(message).is_none_or(|offset| offset < 4));
+}
 
 #[test]
 fn chunks_of_two_snapshots_mixed() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.run(&[1, 2]);
     cluster.take_snapshot(1);
     cluster.take_snapshot(2);
 
-    cluster.start_snapshot_transfer();
+    start_snapshot_transfer(&mut cluster);
 
     cluster.elect(2, &[2, 3]);
     cluster.run(&[2, 3]);
@@ -23,13 +30,13 @@ fn chunks_of_two_snapshots_mixed() {
 
 #[test]
 fn snapshot_transfer_never_rewinds() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
-    cluster.start_snapshot_transfer();
+    start_snapshot_transfer(&mut cluster);
 
     // A storage need not recover a partial snapshot; see `storage::check`.
-    assert!(cluster.node(3).disk.partial.take().is_some());
+    assert!(cluster.host(3).disk.partial.take().is_some());
     cluster.restart(3);
 
     cluster.write(1, b"g", &[1, 3]);
@@ -40,7 +47,7 @@ fn snapshot_transfer_never_rewinds() {
 #[test]
 fn old_snapshot_replaces_unapplied() {
     // The leader may keep no entries for server 3, which therefore needs a second snapshot.
-    let mut cluster = Cluster::new(|config| config.max_trailing_bytes = 0);
+    let mut cluster = three_voters(|config| config.max_trailing_bytes = 0);
     cluster.server(3).apply_up_to(Index(1));
     cluster.write(1, b"a", &[1, 2]);
     cluster.take_snapshot(1);
@@ -65,11 +72,11 @@ fn old_snapshot_replaces_unapplied() {
 
 #[test]
 fn snapshot_sent_one_write_early() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
-    cluster.node(1).disk_is_stalled = true;
+    cluster.host(1).disk_is_stalled = true;
     cluster.take_snapshot(1);
-    cluster.start_snapshot_transfer();
+    start_snapshot_transfer(&mut cluster);
 
     // The leader forgets its snapshot, and takes one with other bytes at the same index.
     cluster.restart(1);
@@ -82,7 +89,7 @@ fn snapshot_sent_one_write_early() {
 
 #[test]
 fn reserved_slot_blocks_its_holder() {
-    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |config| {
+    let mut cluster = cluster_of(&members(&[1, 2, 3, 4, 5]), |config| {
         config.max_snapshots_in_flight = 1;
     });
     cluster.write(1, b"a", &[1, 2, 3]);
@@ -96,13 +103,13 @@ fn reserved_slot_blocks_its_holder() {
 
 #[test]
 fn overlapping_chunk_not_trimmed() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
     cluster.heartbeat(1);
 
     // A heartbeat overtakes the second chunk, so the leader sends a larger one. Both arrive.
-    let is_delayed = |message: &Message<Bytes>| matches!(chunk_offset(message), Some(2..7));
+    let is_delayed = |message: &TestMessage| matches!(chunk_offset(message), Some(2..7));
     cluster.exchange(|message| !is_delayed(message));
     cluster.set_config(1, |config| config.snapshot_chunk_bytes = 3);
     for _ in 0..2 {
@@ -117,7 +124,7 @@ fn overlapping_chunk_not_trimmed() {
 
 #[test]
 fn full_buffer_drops_next_chunk() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.set_config(1, |config| config.max_snapshot_parts_in_flight = 2);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
@@ -133,10 +140,10 @@ fn full_buffer_drops_next_chunk() {
 
 #[test]
 fn installed_reply_credits_newest_snapshot() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
-    cluster.start_snapshot_transfer();
+    start_snapshot_transfer(&mut cluster);
 
     cluster.write(1, b"g", &[1, 2]);
     cluster.take_snapshot(1);
@@ -149,22 +156,22 @@ fn installed_reply_credits_newest_snapshot() {
 
 #[test]
 fn outgoing_snapshot_not_in_use() {
-    let mut cluster = Cluster::new(with_small_chunks);
+    let mut cluster = three_voters(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
-    cluster.start_snapshot_transfer();
+    start_snapshot_transfer(&mut cluster);
 
     cluster.write(1, b"g", &[1, 2]);
     cluster.take_snapshot(1);
 
     // The new snapshot is durable, so the leader deletes those that are not in use.
-    let node = cluster.node(1);
-    let names: Vec<_> = node
-        .server
+    let names: Vec<_> = cluster
+        .server(1)
         .snapshots_in_use()
         .map(|snapshot| file_name(snapshot))
         .collect();
-    node.snapshot_files.retain(|name, _| names.contains(name));
+    let files = &mut cluster.machine(1).snapshot_files;
+    files.retain(|name, _| names.contains(name));
 
     cluster.run(ALL);
     cluster.assert_state(3, "abcdefg");

@@ -46,16 +46,16 @@ fn figure_8_at_c() -> Cluster {
     let mut cluster = Cluster::new(1, &[&[1_u64] as &[u64]; 5], one_entry_per_message);
 
     // (a) Server 1 leads term 2 and replicates its first entry to server 2.
-    cluster.elect(1, 2, &[1, 2, 3, 4, 5]);
+    cluster.campaign_until(1, 2, &[1, 2, 3, 4, 5]);
     cluster.heartbeat_among(1, &[1, 2]);
     cluster.restart(1);
 
     // (b) Server 5 wins term 3 with votes from 3, 4 and itself.
-    cluster.elect(5, 3, &[3, 4, 5]);
+    cluster.campaign_until(5, 3, &[3, 4, 5]);
     cluster.restart(5);
 
     // (c) Server 1 wins term 4 and resumes replication.
-    cluster.elect(1, 4, &[1, 2, 3, 4]);
+    cluster.campaign_until(1, 4, &[1, 2, 3, 4]);
 
     // The probe and the entry from term 2 reach server 3. The next message, with the entry from
     // term 4, is lost.
@@ -93,7 +93,7 @@ fn figure_8_an_old_entry_on_a_majority_is_not_committed_and_may_be_overwritten()
 
     cluster.restart(1);
     // (d) Server 5 wins with votes from 2, 3 and 4, and overwrites the entry.
-    cluster.elect(5, 5, &[2, 3, 4, 5]);
+    cluster.campaign_until(5, 5, &[2, 3, 4, 5]);
     cluster.heartbeat_among(5, &[1, 2, 3, 4, 5]);
     for id in 1..=5 {
         assert_eq!(terms(&cluster.host(id).server), [1, 3, 5], "server {id}");
@@ -110,10 +110,10 @@ fn figure_8_a_current_term_entry_on_a_majority_commits_all_earlier_entries() {
     assert_eq!(cluster.host(1).applied.len(), 3);
 
     // Server 5 can no longer win, because only server 4 would vote for it.
-    cluster.elect(5, 5, &[2, 3, 4, 5]);
+    cluster.campaign_until(5, 5, &[2, 3, 4, 5]);
     assert!(!cluster.host(5).server.is_leader());
 
-    cluster.elect(2, 6, &[2, 3, 4, 5]);
+    cluster.campaign_until(2, 6, &[2, 3, 4, 5]);
     cluster.heartbeat_among(2, &[1, 2, 3, 4, 5]);
     for id in 1..=5 {
         assert_eq!(terms(&cluster.host(id).server), [1, 2, 4, 6], "server {id}");

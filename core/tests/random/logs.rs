@@ -45,7 +45,7 @@ proptest! {
 
         let term = leader.iter().chain(&follower).max().copied().unwrap_or(0);
         let mut cluster = Cluster::new(term, &[&leader, &follower, &leader], |_| {});
-        cluster.elect(1, term + 1, &[1, 3]);
+        cluster.campaign_until(1, term + 1, &[1, 3]);
         for _ in 0..3 {
             cluster.heartbeat_among(1, &[1, 2]);
         }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_core::{Body, Config, Configuration, Entry, Index, ServerId, Term};
+use raftworks_core::{Body, Config, Entry, Index, ServerId, Term};
 
 use crate::common::invariants::{StateSample, check};
-use crate::common::{Bytes, Host, TestMessage, saved, voters};
+use crate::common::{Bytes, Host, TestMessage, voters};
 
 type CheckResult = Result<(), String>;
 
@@ -17,7 +17,6 @@ pub(crate) struct CheckedCluster {
     pub(crate) network: Vec<TestMessage>,
     samples: Vec<StateSample>,
     restarts: u64,
-    bootstrap: Configuration,
     leaders: BTreeMap<Term, ServerId>,
     /// Every vote ever sent, keyed by voter and term.
     votes: BTreeMap<(ServerId, Term), ServerId>,
@@ -33,17 +32,11 @@ impl CheckedCluster {
             .map(|id| {
                 let mut config = Config::new(ServerId(id));
                 adjust(&mut config);
-                let configuration = if id <= size {
-                    bootstrap.clone()
-                } else {
-                    Configuration::joining()
-                };
-                Host::with_configuration(config, configuration, saved(0, &[]), id)
+                Host::bootstrap(config, &bootstrap)
             })
             .collect();
 
         CheckedCluster {
-            bootstrap,
             samples: hosts
                 .iter()
                 .map(|host| StateSample::of(&host.server))
@@ -72,17 +65,7 @@ impl CheckedCluster {
     pub(crate) fn crash(&mut self, slot: usize) {
         self.restarts += 1;
         let host = &mut self.hosts[slot];
-        let config = host.server.config().clone();
-        let seed = config.id.0 + 100 * self.restarts;
-        let configuration = if self.bootstrap.contains(config.id) {
-            self.bootstrap.clone()
-        } else {
-            Configuration::joining()
-        };
-
-        let now = host.now;
-        *host = Host::with_configuration(config, configuration, host.disk.clone(), seed);
-        host.now = now;
+        host.restart(host.server.id().0 + 100 * self.restarts);
         self.samples[slot] = StateSample::of(&host.server);
     }
 

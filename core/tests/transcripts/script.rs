@@ -321,12 +321,8 @@ fn propose(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
 fn run_disk_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let id = line.number(0);
     match line.verb {
-        "slow" => {
-            world.slow_disks.insert(id);
-        }
-        "quick" => {
-            world.slow_disks.remove(&id);
-        }
+        "slow" => world.host(id).disk_is_stalled = true,
+        "quick" => world.host(id).disk_is_stalled = false,
         "land" => {
             if !world.host(id).persist_next_write() {
                 line.fail::<()>("a write under way");

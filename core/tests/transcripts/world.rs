@@ -12,8 +12,6 @@ use crate::transcripts::format;
 pub(crate) struct TranscriptCluster {
     pub(crate) hosts: BTreeMap<u64, Host>,
     pub(crate) down: BTreeSet<u64>,
-    /// Servers whose writes complete only on an explicit command.
-    pub(crate) slow_disks: BTreeSet<u64>,
     pub(crate) cut_links: BTreeSet<(u64, u64)>,
     pub(crate) in_flight: Vec<TestMessage>,
     pub(crate) initial_configuration: Configuration,
@@ -37,7 +35,6 @@ impl TranscriptCluster {
         let mut world = TranscriptCluster {
             hosts: BTreeMap::new(),
             down: BTreeSet::new(),
-            slow_disks: BTreeSet::new(),
             cut_links: BTreeSet::new(),
             in_flight: Vec::new(),
             initial_configuration,
@@ -50,25 +47,11 @@ impl TranscriptCluster {
         };
 
         for id in 1..=servers {
-            let host = Host::with_configuration(
-                config(id),
-                world.initial_configuration_of(id),
-                crate::common::saved(0, &[]),
-                id,
-            );
+            let host = Host::bootstrap(config(id), &world.initial_configuration);
             world.hosts.insert(id, host);
             world.on_start(id);
         }
         world
-    }
-
-    /// Returns the initial configuration of server `id`. A non-member starts out waiting to join.
-    pub(crate) fn initial_configuration_of(&self, id: u64) -> Configuration {
-        if self.initial_configuration.contains(ServerId(id)) {
-            self.initial_configuration.clone()
-        } else {
-            Configuration::joining()
-        }
     }
 
     pub(crate) fn host(&mut self, id: u64) -> &mut Host {
@@ -85,21 +68,16 @@ impl TranscriptCluster {
 
     /// Restarts a server from its disk.
     pub(crate) fn restart(&mut self, id: u64) {
-        let initial = self.initial_configuration_of(id);
-        let host = self.host(id);
-        let config = host.server.config().clone();
-        *host = Host::starting_at(config, initial, host.disk.clone(), id, host.now);
-
+        self.host(id).restart(id);
         self.down.remove(&id);
         self.on_start(id);
     }
 
     /// Forces a new configuration onto the disk of a stopped server, as an operator would.
     pub(crate) fn force(&mut self, id: u64, members: Members) {
-        let initial = self.initial_configuration_of(id);
-        let disk = &mut self.host(id).disk;
-        match disk.force_members(&initial, members) {
-            Ok((write, entry)) => disk.apply(&write, [entry]),
+        let host = self.host(id);
+        match host.disk.force_members(&host.initial, members) {
+            Ok((write, entry)) => host.disk.apply(&write, [entry]),
             Err(error) => self.lines.push(format!("{id}: refused: {error}")),
         }
     }
@@ -114,13 +92,8 @@ impl TranscriptCluster {
                 continue;
             }
 
-            let slow = self.slow_disks.contains(&id);
             let host = self.host(id);
-            if slow {
-                host.poll();
-            } else {
-                host.flush();
-            }
+            host.drive();
             let notes = std::mem::take(&mut host.server.observer_mut().notes);
             let sent = std::mem::take(&mut host.sent);
 

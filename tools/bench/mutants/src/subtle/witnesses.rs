@@ -22,13 +22,21 @@ name = "witnesses"
 edition = "2024"
 
 [lib]
-path = "../core/tests/mutant_witnesses/mod.rs"
+path = "lib.rs"
 
 [dependencies]
 raftworks-core = { path = "../core" }
 
 [profile.dev]
 debug = false
+"#;
+
+/// Root module of that package: the witnesses and the test harness that they use.
+const LIBRARY: &str = r#"
+#[path = "../core/tests/common/mod.rs"]
+mod common;
+#[path = "../core/tests/mutant_witnesses/mod.rs"]
+mod mutant_witnesses;
 "#;
 
 /// Checks that all witnesses pass without a mutant, and that each of `mutants` fails its own.
@@ -69,6 +77,7 @@ fn build_test_program(folder: &Path) -> Outcome<PathBuf> {
     let package = folder.join("witnesses");
     std::fs::create_dir_all(&package).map_err(|error| format!("{}: {error}", package.display()))?;
     project::write(&package.join("Cargo.toml"), MANIFEST)?;
+    project::write(&package.join("lib.rs"), LIBRARY)?;
 
     let output = Command::new("cargo")
         .args(["test", "--lib", "--no-run", "--quiet"])
