@@ -116,6 +116,11 @@ export class Frame {
     return this.#clock.tick(elapsedMs);
   }
 
+  /** Lets real time pass, but no screen time. */
+  idle(realMs) {
+    return new Promise((resolve) => setTimeout(resolve, realMs));
+  }
+
   frames() {
     return this.#clock.frames;
   }

@@ -18,8 +18,10 @@ use wasm_bindgen::prelude::*;
 
 /// Screen time between two animation frames.
 pub(crate) const FRAME_MS: u32 = 50;
-/// Screen time after which waiting for a condition fails.
+/// The most screen time that passes while waiting for a condition.
 const MAX_WAIT_MS: u32 = 60_000;
+/// Real time for the browser's own work, such as encoding a PNG, which no hand-driven clock speeds up.
+const MAX_BROWSER_WORK_MS: u32 = 20_000;
 /// The most screen time between a change and its announcement.
 const ANNOUNCER_DELAY_MS: u32 = 800;
 
@@ -234,14 +236,20 @@ impl Page {
     /// Lets screen time pass until `condition` holds. Returns how long that took, in milliseconds.
     pub(crate) async fn advance_until(&self, mut condition: impl FnMut() -> bool) -> u32 {
         let mut elapsed_ms = 0;
+        let mut idle_ms = 0;
         while !condition() {
-            assert!(
-                elapsed_ms < MAX_WAIT_MS,
-                "the condition never held. The page says: {}",
-                self.text("body")
-            );
-            self.advance(FRAME_MS).await;
-            elapsed_ms += FRAME_MS;
+            if elapsed_ms < MAX_WAIT_MS {
+                self.advance(FRAME_MS).await;
+                elapsed_ms += FRAME_MS;
+            } else {
+                assert!(
+                    idle_ms < MAX_BROWSER_WORK_MS,
+                    "the condition never held. The page says: {}",
+                    self.text("body")
+                );
+                self.perform("idle", json!([FRAME_MS])).await;
+                idle_ms += FRAME_MS;
+            }
         }
         elapsed_ms
     }
