@@ -29,7 +29,7 @@ pub(crate) struct ProgramArguments {
     /// Like --ignore, but also hide the rest of that run (repeatable)
     #[arg(long, value_name = "PATTERN", requires = "command")]
     set_aside: Vec<String>,
-    /// Stop at a broken rule, without searching for a violated guarantee
+    /// Stop at a violated invariant, without searching for a violated guarantee
     #[arg(long, requires = "command")]
     fail_fast: bool,
     /// Directory for the files of a failure [default: raftworks-failures]

@@ -331,7 +331,7 @@ func (l *layout) readCommit(s *server) uint64 {
 
 // describe says which fields are read, and what is not checked without the others.
 func (l *layout) describe(lab *lab) string {
-	const withoutLog = "Log Matching and the other rules about entries are not checked"
+	const withoutLog = "Log Matching and the other invariants about entries are not checked"
 	const withoutCandidates = "Candidates are shown as followers, because neither GetState nor a field was seen to tell them apart.\n"
 	if lab.PublicAPI {
 		return "Reading no private fields, so votes, the RPCs, " + withoutLog + ".\n" + withoutCandidates

@@ -8,7 +8,7 @@ use crate::fixtures::{
     Tampered, Textbook, assert_contains, core_without, harness, harness_for, scenario,
 };
 
-const NO_HARM: &str = "a rule was broken, but no harm was shown";
+const NO_HARM: &str = "an invariant was violated, but no harm was shown";
 
 /// Returns a harness for a correct library that reports its whole log as committed.
 fn optimist() -> Harness {
@@ -37,7 +37,7 @@ fn harm_leads_the_report_and_survives_shrinking_and_replay() {
 
     assert_contains(
         &report,
-        "Rules broken earlier in this run: Up-to-Date Vote (I4) at",
+        "Invariants violated earlier in this run: Up-to-Date Vote (I4) at",
     );
     assert_contains(
         &report,

@@ -493,7 +493,7 @@ fn a_hang_or_panic_after_a_broken_rule_is_harm() {
         let report = harness
             .fail_fast(false)
             .run(&scenario(TIMEOUT_AFTER_RESTART));
-        assert_contains(&report, "Rules broken earlier in this run: Order of");
+        assert_contains(&report, "Invariants violated earlier in this run: Order of");
         assert!(report.to_string().ends_with(verdict), "{report}");
     }
 }

@@ -157,7 +157,7 @@ pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     result.map_err(raftworks_go::with_advice)
 }
 
-const WITHOUT_LOG: &str = "Starting again without the log, so Log Matching and the other rules \
+const WITHOUT_LOG: &str = "Starting again without the log, so Log Matching and the other invariants \
     about entries are not checked.";
 
 fn fuzz_package(

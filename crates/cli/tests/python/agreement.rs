@@ -311,7 +311,7 @@ mod slow {
         install_variant(HIDES_VOTE);
         assert_eq!(
             agreed_last_line(2, "ValueError"),
-            "FAILED: Vote Durable in 2 of 2 seeds; a rule was broken, but no harm was shown"
+            "FAILED: Vote Durable in 2 of 2 seeds; an invariant was violated, but no harm was shown"
         );
     }
 

@@ -437,7 +437,7 @@ mod slow {
             let output = with_python(command);
             let text = exits_with(1, &output);
             assert!(
-                stdout(&output).ends_with("a rule was broken, but no harm was shown\n"),
+                stdout(&output).ends_with("an invariant was violated, but no harm was shown\n"),
                 "{text}"
             );
             assert_contains(&text, &["One Vote per Term assumes that"]);
@@ -532,7 +532,7 @@ mod slow {
         assert_contains(
             &search,
             &[
-                "seed 0 breaks the rule One Vote",
+                "seed 0 violates the invariant One Vote",
                 "A server stops with an error",
                 "one-vote-per-term/two-votes in 5 runs, first with seed 0",
                 "FAILED: Panic in 1 of 6 seeds; other failures in 5",

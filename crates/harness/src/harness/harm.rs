@@ -31,7 +31,7 @@ impl Harness {
     pub fn announcement(result: &SeedResult) -> Option<String> {
         let rule = shorten(&result.broken_rules.first()?.to_string());
         let seed = result.seed;
-        let finding = wrap(&format!("seed {seed} breaks the rule {rule}"));
+        let finding = wrap(&format!("seed {seed} violates the invariant {rule}"));
         Some(finding + "searching for a violated guarantee")
     }
 

@@ -166,7 +166,7 @@ fn write_broken_rules(f: &mut Formatter<'_>, rules: &[external::Failure]) -> fmt
 
     let number = first.kind.property().map_or("", Property::number);
     let seconds = first.time.0 as f64 / 1e6;
-    writeln!(f, "Rules broken earlier in this run:")?;
+    writeln!(f, "Invariants violated earlier in this run:")?;
     writeln!(f, "  {} ({number}) at {seconds:.3} s", first.kind.name())?;
     for sentence in [&first.detail].into_iter().chain(&first.explanation) {
         write_wrapped(f, "    ", sentence)?;

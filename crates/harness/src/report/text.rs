@@ -180,7 +180,7 @@ impl Report {
 
         writeln!(
             f,
-            "\nA broken rule is a bug, unless the design does without its assumption:"
+            "\nA violated invariant is a bug, unless the design does without its assumption:"
         )?;
         for &rule in &self.broken_rules {
             if let Some(assumption) = assumption(rule) {

@@ -67,7 +67,7 @@ impl fmt::Display for Unchecked {
             Unchecked::Missing(requirement) => return requirement.fmt(f),
             Unchecked::ElectionsOnly => "Only elections were tested.",
             Unchecked::Misled => {
-                "After a broken rule, the simulator could not follow what the servers applied."
+                "After a violated invariant, the simulator could not follow what was applied."
             }
             Unchecked::RecoveryWaived => "Recovery was waived, for the reasons below.",
             Unchecked::RecoveryUndecided => "Recovery is undecided, for the reasons below.",
@@ -100,8 +100,8 @@ impl Wording for AdapterWording {
         let remedy = match reason {
             Unchecked::ElectionsOnly => "Remove `elections_only` once commands are replicated.",
             Unchecked::Misled => {
-                "Ignoring the rule does not help. Apply committed entries in order, at their log \
-                 indexes."
+                "Ignoring the invariant does not help. Apply committed entries in order, at their \
+                 log indexes."
             }
             Unchecked::NoVote => "Describe each one as a `RequestVoteReply`.",
             Unchecked::NoSavedVote => "The status must include `voted_for`.",

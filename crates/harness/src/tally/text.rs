@@ -130,9 +130,9 @@ impl Tally {
             return "";
         }
         if self.known_harm {
-            return "; a rule was broken, but no harm was shown beyond the known failures";
+            return "; an invariant was violated, but no harm was shown beyond the known failures";
         }
-        "; a rule was broken, but no harm was shown"
+        "; an invariant was violated, but no harm was shown"
     }
 }
 

@@ -312,7 +312,8 @@ fn fields_can_be_named() {
     assert_says(&wrong, &["Unless you have named the wrong field"]);
 
     let lab = lab.with("commitIndex", "decided");
-    let loss = "commit index, so Log Matching and the other rules about entries are not checked";
+    let loss =
+        "commit index, so Log Matching and the other invariants about entries are not checked";
     assert_says(&lab.expect(0, fuzz), &[loss, "--field commit=NAME"]);
     let named = lab.expect(0, &format!("{fuzz} --field commit=Replica.decided"));
     assert_says(&named, &["log=Replica.log, commit=Replica.decided"]);
