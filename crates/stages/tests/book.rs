@@ -48,7 +48,9 @@ fn the_reference_lists_every_name_handler_and_scenario() {
     }
 
     for scenario in SCENARIOS {
-        let row = format!("| `{}` | {} |", scenario.key, scenario.first_stage);
-        assert!(REFERENCE.contains(&row), "{row}");
+        let start = format!("| {} |", scenario.first_stage);
+        let name = format!("`{}`", scenario.key);
+        let mut rows = REFERENCE.lines().filter(|line| line.starts_with(&start));
+        assert!(rows.any(|row| row.contains(&name)), "{name}");
     }
 }
