@@ -115,7 +115,12 @@ fn wait_for_button(browser: &Browser<'_>, label: &str) -> TestResult {
 }
 
 fn crashed_servers(browser: &Browser<'_>) -> TestResult<serde_json::Value> {
-    browser.run("return [...document.querySelectorAll('.prerendered .server.down')].filter((server) => server.getClientRects().length).length")
+    // WebKit has boxes even for the SVG elements that it does not draw.
+    browser.run(
+        "const isDrawn = (node) =>
+             !node || (getComputedStyle(node).display !== 'none' && isDrawn(node.parentElement));
+         return [...document.querySelectorAll('.prerendered .server.down')].filter(isDrawn).length",
+    )
 }
 
 fn from_disk(browser: &Browser<'_>, _: &TestServer) -> TestResult {
