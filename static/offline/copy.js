@@ -20,6 +20,9 @@ export const NO_COPY = {
 /** A reason that this page can have no copy. The message is a sentence for the user. */
 export class UnavailableError extends Error {}
 
+/** The browser could download the worker's script, but could not store it. */
+export class StorageError extends Error {}
+
 const BLOCKED =
   "This browser does not allow a service worker here, which the offline copy needs. Leave private browsing, or allow this site to store data.";
 
@@ -57,9 +60,10 @@ export async function startWorker() {
 }
 
 async function register() {
-  const registration = await navigator.serviceWorker.register(WORKER_URL).catch((error) => {
-    // A failed download of the script is a TypeError.
-    throw error instanceof TypeError ? error : new UnavailableError(BLOCKED);
+  const registration = await navigator.serviceWorker.register(WORKER_URL).catch(async (error) => {
+    if (!(error instanceof TypeError)) throw new UnavailableError(BLOCKED);
+    // This error stands for a failed download of the script, and in Firefox for full storage too.
+    throw (await fetch(WORKER_URL, { cache: "no-store" })).ok ? new StorageError() : error;
   });
 
   const worker = registration.active ?? registration.waiting ?? registration.installing;

@@ -1,7 +1,7 @@
 // The dialog of "Use offline", and the note on its menu item. `boot.js` loads this module when the
 // item is chosen, or when a copy exists.
 
-import { NO_COPY, send, startWorker, UnavailableError } from "./copy.js";
+import { NO_COPY, send, startWorker, StorageError, UnavailableError } from "./copy.js";
 
 /** @typedef {import("./copy.js").Status} Status */
 /** @typedef {import("../offline-worker/saving.js").Failure} Failure */
@@ -190,7 +190,8 @@ async function perform(steps) {
       const headline = "Offline use is not available";
       render({ state: "unavailable", headline, text: error.message, actions: [] });
     } else {
-      render(viewOf({ ...NO_COPY, failure: { cause: "network", detail: String(error) } }));
+      const cause = error instanceof StorageError ? "storage" : "network";
+      render(viewOf({ ...NO_COPY, failure: { cause, detail: String(error) } }));
     }
   }
 }
