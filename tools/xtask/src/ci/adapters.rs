@@ -15,7 +15,7 @@ use crate::workspace::target;
 const CURRENT: &str = "adapters";
 const OLD: &str = "adapters/old";
 /// The adapters' folder inside Cargo's target folder.
-const TARGET: &str = "adapters";
+pub(super) const TARGET: &str = "adapters";
 
 /// Checks the formatting of all Rust adapters.
 pub(crate) fn check_formatting() -> TaskResult {
@@ -23,6 +23,12 @@ pub(crate) fn check_formatting() -> TaskResult {
         run(cargo(&["fmt", "--check", "--manifest-path"]).arg(manifest))?;
     }
     Ok(())
+}
+
+/// Runs `go vet` on the code that `raftworks go` adds to a program, and on the adapter that uses it.
+pub(crate) fn vet_go() -> TaskResult {
+    let mut test = cargo(&["test", "--workspace", "--quiet", "--lib"]);
+    run(test.args(["--", "--ignored", "our_go_code_passes_vet"]))
 }
 
 /// Tests the Go clients, and the adapters for etcd/raft and PySyncObj.

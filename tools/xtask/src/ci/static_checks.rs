@@ -1,16 +1,21 @@
 //! Static checks: formatting, lints and documentation.
 
 use std::path::Path;
+use std::process::Command;
 
 use crate::TaskResult;
 use crate::ci::adapters;
-use crate::install::tools;
+use crate::install::{pinned, tools};
 use crate::process::{cargo, command, output, run};
+use crate::workspace::target;
+
+const BINDINGS: &str = "tools/pinned/bindings/Cargo.toml";
 
 /// Checks the formatting of all Cargo workspaces.
 pub(crate) fn rustfmt() -> TaskResult {
     tools::rustup_component("rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
+    run(cargo(&["fmt", "--check", "--manifest-path"]).arg(BINDINGS))?;
     benchmark_formatting()?;
     adapters::check_formatting()
 }
@@ -37,7 +42,7 @@ pub(crate) fn ruff() -> TaskResult {
 pub(crate) fn mypy() -> TaskResult {
     run(command(tools::mypy()?)
         .arg("--cache-dir")
-        .arg(crate::workspace::target("mypy"))
+        .arg(target("mypy"))
         .arg("clients/python/raftworks.py"))
 }
 
@@ -62,6 +67,32 @@ pub(crate) fn clippy() -> TaskResult {
     run(cargo(&["clippy", "--package", "raftworks-web"])
         .args(["--all-targets", "--target", tools::WASM])
         .args(deny_warnings))
+}
+
+/// Returns the command that lints another workspace, in `folder` inside Cargo's target folder.
+/// Further arguments go to Clippy.
+pub(crate) fn clippy_outside(manifest: impl AsRef<Path>, folder: &str) -> TaskResult<Command> {
+    tools::rustup_component("clippy", "needed to run the lints")?;
+
+    let mut clippy = cargo(&[
+        "clippy",
+        "--workspace",
+        "--all-targets",
+        "--locked",
+        "--quiet",
+    ]);
+    clippy.arg("--manifest-path").arg(manifest.as_ref());
+    clippy.arg("--target-dir").arg(target(folder));
+    clippy.args(["--", "-D", "warnings"]);
+    Ok(clippy)
+}
+
+/// Lints the stand-in for wasm-bindgen, and the adapters.
+pub(crate) fn clippy_for_other_workspaces() -> TaskResult {
+    run(&mut clippy_outside(pinned::MANIFEST, "pinned")?)?;
+    adapters::all_manifests()?
+        .iter()
+        .try_for_each(|manifest| run(&mut clippy_outside(manifest, adapters::TARGET)?))
 }
 
 /// Builds the API documentation with warnings denied.

@@ -9,7 +9,7 @@ use clap::{Args, ValueEnum};
 use super::{costs, mutants};
 use crate::TaskResult;
 use crate::build::{playground, size};
-use crate::ci::adapters;
+use crate::ci::{adapters, static_checks};
 use crate::install::browsers::Browser;
 use crate::process::{cargo, run as run_command};
 use crate::workspace::target;
@@ -91,7 +91,7 @@ fn compare_libraries() -> TaskResult {
     Ok(())
 }
 
-/// Type-checks the `tools/bench/` workspace, tests the runner of the planted mutants, and
+/// Lints the `tools/bench/` workspace, tests the runner of the planted mutants, and
 /// checks that each of them still applies to the core.
 pub(crate) fn compile() -> TaskResult {
     for suite in ["--subtle", "--unseen"] {
@@ -102,10 +102,13 @@ pub(crate) fn compile() -> TaskResult {
     test.args(["--manifest-path", "tools/bench/Cargo.toml"]);
     run_command(test.arg("--target-dir").arg(target("bench")))?;
 
-    let mut check = cargo(&["check", "--workspace", "--quiet"]);
-    check.args(["--manifest-path", "tools/bench/Cargo.toml"]);
-    check.arg("--target-dir").arg(target("bench-simulators"));
-    run_command(check.env("RUSTFLAGS", format!("{MADSIM_FLAGS} -Dwarnings")))
+    let mut clippy = static_checks::clippy_outside("tools/bench/Cargo.toml", "bench-simulators")?;
+    // Files that are older than this check do not pass these two.
+    clippy.args([
+        "-Aclippy::type_complexity",
+        "-Aclippy::manual_is_multiple_of",
+    ]);
+    run_command(clippy.env("RUSTFLAGS", MADSIM_FLAGS))
 }
 
 /// Fails if the core needs more instructions, messages or allocations than its budgets allow, or

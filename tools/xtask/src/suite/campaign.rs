@@ -13,6 +13,7 @@ use crate::build::site::Findings;
 use crate::build::{npm_package, playground, screenshots, serve, site};
 use crate::ci::{
     adapters, advisories, embedding_guide, fuzz_deployment, oldest_rust, release, reproducible,
+    static_checks,
 };
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
 use crate::install::prerequisites::Prerequisite::ReferenceRust;
@@ -88,7 +89,24 @@ fn packaging_steps() -> Vec<Step> {
             advisories::check_npm_packages,
         )
         .needs(&[NPM]),
-        Step::new("benchmarks", "the benchmarks compile", bench::compile).needs(&[ReferenceRust]),
+        Step::new(
+            "benchmarks",
+            "the benchmarks compile and pass Clippy",
+            bench::compile,
+        )
+        .needs(&[ReferenceRust]),
+        Step::new(
+            "lints/rust",
+            "Clippy for the adapters and tools/pinned",
+            static_checks::clippy_for_other_workspaces,
+        )
+        .needs(&[ReferenceRust, PROTOC]),
+        Step::new(
+            "lints/go",
+            "`go vet` for crates/go and the adapter for hashicorp/raft",
+            adapters::vet_go,
+        )
+        .needs(&[GO]),
         Step::new(
             "budgets",
             "the core's instructions and allocations per commit, and the CLI's costs",
