@@ -3,7 +3,7 @@
 //!
 //! - [`tools`]: build tools and Rust components.
 //! - [`pinned`]: the tools of the quick start, built with our own lock file.
-//! - [`trunk`]: downloads of released binaries, verified by checksum.
+//! - [`releases`]: the official binaries of Trunk and wasm-bindgen.
 //! - [`prerequisites`]: programs that must come from the system, including [`languages`].
 //! - [`browsers`]: browsers and their drivers for the end-to-end tests.
 
@@ -11,5 +11,5 @@ pub(crate) mod browsers;
 mod languages;
 pub(crate) mod pinned;
 pub(crate) mod prerequisites;
+mod releases;
 pub(crate) mod tools;
-pub(crate) mod trunk;

@@ -1,5 +1,7 @@
 //! Runs wasm-bindgen-test and the end-to-end tests in a browser.
 
+use std::process::Command;
+
 use crate::TaskResult;
 use crate::build::{playground, serve};
 use crate::install::browsers::Browser;
@@ -9,14 +11,24 @@ use crate::process::{cargo, command, path_with, run};
 /// The start of the name of the Build tab's journey, which needs the bundles from npm.
 const BUILD_JOURNEY: &str = "build_";
 
-/// Runs the wasm-bindgen tests, which reuse the crates of the development build.
-pub(super) fn wasm(browser: Browser) -> TaskResult {
-    run_wasm_tests(browser, &[])
+/// Compiles the wasm-bindgen tests, which reuse the crates of the development build. Returns the
+/// command that runs them.
+pub(super) fn wasm(browser: Browser) -> TaskResult<Command> {
+    let arguments = ["test", "--package", "raftworks-web", "--test", "all"];
+    let path = path_with(&[tools::for_wasm_tests()?])?;
+    run(cargo(&arguments).args(["--target", tools::WASM, "--no-run"]))?;
+
+    let mut test = cargo(&arguments);
+    test.args(["--target", tools::WASM]).env("PATH", path);
+    // The test runner uses the first driver variable that it finds.
+    test.env_remove("CHROMEDRIVER").env_remove("GECKODRIVER");
+    test.envs([browser.driver()?]);
+    Ok(test)
 }
 
 /// Runs the wasm-bindgen tests that are ignored because of their large counts.
 pub(super) fn slow_wasm(browser: Browser) -> TaskResult {
-    run_wasm_tests(browser, &["--include-ignored", "slow::"])
+    run(wasm(browser)?.args(["--", "--include-ignored", "slow::"]))
 }
 
 /// Runs the README's `wasm-pack` command, exactly as it is written there.
@@ -32,16 +44,6 @@ pub(super) fn wasm_pack() -> TaskResult {
     run(command("wasm-pack")
         .args(arguments.split(' '))
         .env("PATH", path))
-}
-
-fn run_wasm_tests(browser: Browser, filters: &[&str]) -> TaskResult {
-    let mut test = cargo(&["test", "--package", "raftworks-web", "--test", "all"]);
-    test.args(["--target", tools::WASM, "--"]).args(filters);
-    test.env("PATH", path_with(&[tools::for_wasm_tests()?])?);
-
-    // The test runner uses the first driver variable that it finds.
-    test.env_remove("CHROMEDRIVER").env_remove("GECKODRIVER");
-    run(test.envs([browser.driver()?]))
 }
 
 /// Runs one journey through each tab and an embed, on the development build.

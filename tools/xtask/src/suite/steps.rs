@@ -2,19 +2,23 @@
 //!
 //! A failure skips only the steps that need the failed step's output.
 
+use std::process::{Command, Output};
+use std::thread::JoinHandle;
 use std::time::Instant;
 
 use clap::Args;
 
 use crate::TaskResult;
 use crate::install::prerequisites::{Host, Prerequisite};
+use crate::process::{format_command, run as run_command};
 
 /// One step of the test suite or the campaign.
 pub(super) struct Step {
     /// The name for `--only`. The shards of a long step are named `STEP/SHARD`.
     name: String,
     description: &'static str,
-    run: Box<dyn Fn() -> TaskResult>,
+    /// Does the work, or returns the command that does the rest of it in the background.
+    run: Box<dyn Fn() -> TaskResult<Option<Command>>>,
     prerequisites: Vec<Prerequisite>,
     /// The earlier step whose output this one uses.
     dependency: Option<&'static str>,
@@ -29,9 +33,22 @@ impl Step {
         Step {
             name: name.into(),
             description,
-            run: Box::new(run),
+            run: Box::new(move || run().map(|()| None)),
             prerequisites: Vec::new(),
             dependency: None,
+        }
+    }
+
+    /// Creates a step whose command runs beside the later steps, because it leaves a CPU core idle.
+    /// Its output is printed after theirs, and none of them can depend on it.
+    pub(super) fn in_background(
+        name: &str,
+        description: &'static str,
+        prepare: impl Fn() -> TaskResult<Command> + 'static,
+    ) -> Step {
+        Step {
+            run: Box::new(move || prepare().map(Some)),
+            ..Step::new(name, description, || Ok(()))
         }
     }
 
@@ -130,7 +147,8 @@ fn select(mut steps: Vec<Step>, names: &[String]) -> TaskResult<Vec<Step>> {
 
 fn run_all<'a>(steps: &'a [Step], missing: &[Prerequisite]) -> Vec<Outcome<'a>> {
     let mut outcomes: Vec<Outcome<'_>> = Vec::new();
-    for step in steps {
+    let mut pending = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
         let lacks_program = step
             .prerequisites
             .iter()
@@ -143,7 +161,17 @@ fn run_all<'a>(steps: &'a [Step], missing: &[Prerequisite]) -> Vec<Outcome<'a>> 
         let status = if lacks_program || lacks_input {
             Status::Skipped
         } else {
-            run_one(step)
+            println!("\n=== {}: {}", step.name, step.description);
+            match (step.run)() {
+                Ok(Some(mut command)) if index + 1 == steps.len() => {
+                    conclude(step, run_command(&mut command))
+                }
+                Ok(Some(command)) => {
+                    pending.push((index, spawn(command, start)));
+                    Status::Skipped
+                }
+                result => conclude(step, result.map(drop)),
+            }
         };
         outcomes.push(Outcome {
             name: &step.name,
@@ -151,12 +179,37 @@ fn run_all<'a>(steps: &'a [Step], missing: &[Prerequisite]) -> Vec<Outcome<'a>> 
             seconds: start.elapsed().as_secs(),
         });
     }
+
+    for (index, thread) in pending {
+        let step = &steps[index];
+        println!("\n=== {}, from the background", step.name);
+        let (output, seconds) = thread.join().expect("the thread only waits");
+        outcomes[index].status = conclude(step, print_output(output));
+        outcomes[index].seconds = seconds;
+    }
     outcomes
 }
 
-fn run_one(step: &Step) -> Status {
-    println!("\n=== {}: {}", step.name, step.description);
-    match (step.run)() {
+/// Runs a command on a thread, which returns its output and the seconds since `start`.
+fn spawn(mut command: Command, start: Instant) -> JoinHandle<(std::io::Result<Output>, u64)> {
+    println!("$ {} &", format_command(&command));
+    println!("The output follows after the other steps.");
+    std::thread::spawn(move || (command.output(), start.elapsed().as_secs()))
+}
+
+fn print_output(output: std::io::Result<Output>) -> TaskResult {
+    let output = output.map_err(|error| format!("cannot run the command: {error}"))?;
+    for bytes in [&output.stderr, &output.stdout] {
+        print!("{}", String::from_utf8_lossy(bytes));
+    }
+    if output.status.success() {
+        return Ok(());
+    }
+    Err(format!("failed with {}", output.status))
+}
+
+fn conclude(step: &Step, result: TaskResult) -> Status {
+    match result {
         Ok(()) => Status::Passed,
         Err(error) => {
             println!("{error}\n=== {} FAILED", step.name);
@@ -232,6 +285,32 @@ mod tests {
 
         let error = summarize("test", &outcomes).unwrap_err();
         assert!(error.ends_with("cargo xtask test --only build"), "{error}");
+    }
+
+    #[test]
+    fn a_step_in_the_background_runs_beside_later_ones_and_keeps_its_verdict() {
+        // Reading from a named pipe ends only once the later step has written to it.
+        let folder = tempfile::tempdir().unwrap();
+        let pipe = folder.path().join("pipe");
+        run_command(Command::new("mkfifo").arg(&pipe)).unwrap();
+        let shell = |script: String| {
+            Step::in_background("shell", "", move || {
+                let mut shell = Command::new("sh");
+                shell.args(["-c", &script]);
+                Ok(shell)
+            })
+        };
+
+        let steps = [
+            shell(format!("cat '{}'", pipe.display())),
+            shell("exit 1".to_owned()),
+            Step::new("write", "", move || {
+                std::fs::write(&pipe, "").map_err(|error| error.to_string())
+            }),
+            shell("exit 1".to_owned()),
+        ];
+        let outcomes = run_all(&steps, &[]);
+        assert_eq!(statuses(&outcomes), [Passed, Failed, Passed, Failed]);
     }
 
     #[test]

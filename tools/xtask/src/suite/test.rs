@@ -48,18 +48,18 @@ pub(crate) fn check(selection: &Selection) -> TaskResult {
 
 fn default_steps() -> Vec<Step> {
     vec![
-        Step::new("native", "native tests of all crates", native),
-        Step::new("python", "native tests that run Python", || {
-            ignored_tests(&["python::", "--skip", "slow::"])
-        })
-        .needs(&[PYTHON]),
         Step::new(
             "dev-build",
             "the playground and the book, as `serve` builds them",
             serve::build,
         ),
-        Step::new("wasm", "wasm-bindgen-test in Chromium", || wasm(Chromium))
+        Step::in_background("wasm", "wasm-bindgen-test in Chromium", || wasm(Chromium))
             .needs(Chromium.prerequisites()),
+        Step::new("native", "native tests of all crates", native),
+        Step::new("python", "native tests that run Python", || {
+            ignored_tests(&["python::", "--skip", "slow::"])
+        })
+        .needs(&[PYTHON]),
         Step::new("journeys", "four tabs and an embed in Chromium", || {
             journeys_except_build(Chromium)
         })
@@ -152,10 +152,6 @@ fn full_steps() -> Vec<Step> {
             adapters::go_quick,
         )
         .needs(&[GO]),
-        Step::new("wasm-firefox", "wasm-bindgen-test in Firefox", || {
-            wasm(Firefox)
-        })
-        .needs(Firefox.prerequisites()),
         Step::new(
             "journeys-firefox",
             "each tab and an embed in Firefox",
@@ -164,6 +160,10 @@ fn full_steps() -> Vec<Step> {
         .needs(Firefox.prerequisites())
         .needs(&[NPM])
         .after("dev-build"),
+        Step::in_background("wasm-firefox", "wasm-bindgen-test in Firefox", || {
+            wasm(Firefox)
+        })
+        .needs(Firefox.prerequisites()),
         Step::new("build", "the optimized playground", playground::build).needs(&[NPM]),
         Step::new("size", "the download limits", size::check)
             .needs(&[ReferenceRust])

@@ -7,7 +7,9 @@ mod cache;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use self::cache::{cache_dir, fetch_prebuilt, install_pinned, install_pinned_or_older};
+use self::cache::{
+    cache_dir, fetch_prebuilt, install_bindings, install_pinned, install_pinned_or_older,
+};
 pub(crate) use self::cache::{install_crate, npm_package, python};
 use crate::TaskResult;
 use crate::install::pinned;
@@ -194,9 +196,10 @@ pub(crate) fn for_wasm_tests() -> TaskResult<PathBuf> {
 
 /// Installs Trunk and the WebAssembly tools that it needs. Returns a `PATH` that has them.
 pub(crate) fn for_development_build() -> TaskResult<OsString> {
-    // Compiling Trunk would double the time of the first build.
+    wasm_target()?;
     path_with(&[
-        for_wasm_tests()?,
+        install_bindings()?,
+        // Compiling Trunk would double the time of the first build.
         install_pinned_or_older(&pinned::TRUNK, OLDEST_TRUNK)?,
     ])
 }
