@@ -160,7 +160,10 @@ pub(crate) fn snapshot_end(raft: &Endpoint<u64, Machine>, log: &Log, stable: &St
             index: meta.last_index().get(),
             term: meta.last_term().get(),
         };
-        return base.max(durable);
+        if durable > base {
+            cov_mark::hit!(snapshot_is_durable_but_log_is_kept);
+            return durable;
+        }
     }
     base
 }

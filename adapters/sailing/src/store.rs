@@ -75,7 +75,8 @@ pub fn complete(record: Record, log: &mut Log, stable: &mut Stable) {
             log.done.push_back(LogDone::Appended(id));
         }
         // `restore` has discarded the entries of this append, and has no completion itself.
-        Record::Append(..) | Record::Restore(..) => {}
+        Record::Append(..) => cov_mark::hit!(snapshot_replaced_unwritten_entries),
+        Record::Restore(..) => {}
         Record::Compact(index) => log.done.push_back(LogDone::Compacted(index)),
         Record::Hard(id, state) => {
             stable.hard = Some(state);

@@ -23,6 +23,14 @@ fn has_symptom(failure: &Failure, symptom: &str) -> bool {
     }
 }
 
+/// Runs a scenario without a worker thread, whose coverage marks a test would not see.
+fn assert_passes_on_this_thread(text: &str) {
+    let scenario = Scenario::parse(text).unwrap();
+    let harness = Harness::new::<Sailing>();
+    let trial = harness.run_with_seed(&scenario, scenario.seed);
+    harness.explain(&trial).assert_passed();
+}
+
 #[test]
 fn adapter_conforms() {
     Harness::new::<Sailing>().conformance().assert_passed();
@@ -51,11 +59,15 @@ fn a_removed_leader_is_named_as_such() {
 
 #[test]
 fn snapshots_that_overtake_the_log_cause_no_false_alarm() {
-    for file in [
-        "tests/snapshot-acknowledged-without-installing.raft",
-        "tests/snapshot-replaces-unwritten-entry.raft",
-    ] {
-        Harness::new::<Sailing>().run_file(file).assert_passed();
+    {
+        cov_mark::check!(snapshot_is_durable_but_log_is_kept);
+        assert_passes_on_this_thread(include_str!(
+            "snapshot-acknowledged-without-installing.raft"
+        ));
+    }
+    {
+        cov_mark::check!(snapshot_replaced_unwritten_entries);
+        assert_passes_on_this_thread(include_str!("snapshot-replaces-unwritten-entry.raft"));
     }
 }
 
