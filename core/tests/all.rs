@@ -5,7 +5,6 @@ mod common;
 mod durability;
 mod elections;
 mod hostile;
-mod lab;
 mod large_state;
 mod limits;
 mod members;
