@@ -48,7 +48,8 @@ export async function readFile(version, path) {
 export async function writeFile(version, path, response) {
   const body = await response.blob();
   const cache = await openVersion(version);
-  await cache.put(FOLDER + path, new Response(body, { headers: response.headers }));
+  // Browsers do not agree on the error for a full disk, so the check below reports that too.
+  await cache.put(FOLDER + path, new Response(body, { headers: response.headers })).catch(() => {});
 
   const stored = await (await readFile(version, path))?.blob();
   if (stored?.size === body.size) return;

@@ -6,6 +6,9 @@
 const FOLDER = new URL("../../", import.meta.url).href;
 const WORKER_URL = `${FOLDER}offline-worker.js`;
 const START_TIMEOUT_MS = 15_000;
+const PROBE_BYTES = 65_536;
+/** Unique, because another tab may probe at the same time. */
+const PROBE_CACHE = `raftworks-probe ${Math.random()}`;
 
 /** @type {Status} */
 export const NO_COPY = {
@@ -20,7 +23,7 @@ export const NO_COPY = {
 /** A reason that this page can have no copy. The message is a sentence for the user. */
 export class UnavailableError extends Error {}
 
-/** The browser could download the worker's script, but could not store it. */
+/** The browser has no room for the worker's script. */
 export class StorageError extends Error {}
 
 const BLOCKED =
@@ -53,17 +56,35 @@ async function findRegistration() {
 /** Registers the worker, and waits until it is active. */
 export async function startWorker() {
   await findRegistration();
+  if (!(await hasRoom().catch(() => false))) throw new StorageError();
+
   const timeout = new Promise((_, reject) =>
     setTimeout(reject, START_TIMEOUT_MS, new Error("The worker did not start.")),
   );
   await Promise.race([register(), timeout]);
 }
 
+/**
+ * Returns whether a file that is larger than the worker's script can be stored. At its quota,
+ * Firefox stores that script empty, and starts a worker that never answers.
+ */
+async function hasRoom() {
+  const noise = crypto.getRandomValues(new Uint8Array(PROBE_BYTES));
+  const cache = await caches.open(PROBE_CACHE);
+  try {
+    await cache.put(WORKER_URL, new Response(noise));
+    const stored = await (await cache.match(WORKER_URL))?.blob();
+    return stored?.size === PROBE_BYTES;
+  } finally {
+    await cache.delete(WORKER_URL);
+    await caches.delete(PROBE_CACHE);
+  }
+}
+
 async function register() {
-  const registration = await navigator.serviceWorker.register(WORKER_URL).catch(async (error) => {
-    if (!(error instanceof TypeError)) throw new UnavailableError(BLOCKED);
-    // This error stands for a failed download of the script, and in Firefox for full storage too.
-    throw (await fetch(WORKER_URL, { cache: "no-store" })).ok ? new StorageError() : error;
+  const registration = await navigator.serviceWorker.register(WORKER_URL).catch((error) => {
+    // A failed download of the script is a TypeError.
+    throw error instanceof TypeError ? error : new UnavailableError(BLOCKED);
   });
 
   const worker = registration.active ?? registration.waiting ?? registration.installing;
