@@ -345,6 +345,30 @@ pub(super) fn empty_files(browser: &Browser<'_>, server: &TestServer) -> TestRes
 }
 
 pub(super) fn full_storage(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    // Each part has its own profile. Once its storage has been full to the last byte, Firefox can
+    // lose later writes, even after space is freed.
+    full_before_the_download(browser, server)?;
+    with_copy(browser, server, |browser, host| {
+        fill_storage(browser)?;
+        check_load(browser, host, 1)?;
+        deploy(host, server, 2)?;
+        browser.open_window(&host.url(SITE), || {
+            browser.wait_ready()?;
+            check_text(&choose_item(browser, "outdated")?, "storage is full")?;
+            stop_worker(browser)?;
+            check_version(browser, 2)
+        })?;
+        check_version(browser, 1)?;
+        check_load_offline(browser, host, 1)?;
+
+        free_storage(browser)?;
+        check_load(browser, host, 2)?;
+        wait_for_note(browser, "Ready")?;
+        check_load_offline(browser, host, 2)
+    })
+}
+
+fn full_before_the_download(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let visitor = Visitor::like(browser)?;
     let browser = &visitor.start_browser()?;
     let host = start_host(server)?;
@@ -358,23 +382,7 @@ pub(super) fn full_storage(browser: &Browser<'_>, server: &TestServer) -> TestRe
     browser.click("[data-action=retry]")?;
     wait_for_state(browser, "ready")?;
     close_dialog(browser)?;
-
-    fill_storage(browser)?;
-    check_load(browser, &host, 1)?;
-    deploy(&host, server, 2)?;
-    browser.open_window(&host.url(SITE), || {
-        browser.wait_ready()?;
-        check_text(&choose_item(browser, "outdated")?, "storage is full")?;
-        stop_worker(browser)?;
-        check_version(browser, 2)
-    })?;
-    check_version(browser, 1)?;
-    check_load_offline(browser, &host, 1)?;
-
-    free_storage(browser)?;
-    check_load(browser, &host, 2)?;
-    wait_for_note(browser, "Ready")?;
-    check_load_offline(browser, &host, 2)
+    check_load_offline(browser, &host, 1)
 }
 
 pub(super) fn hanging_network(browser: &Browser<'_>, server: &TestServer) -> TestResult {
