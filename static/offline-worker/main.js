@@ -185,7 +185,7 @@ async function statusOf(build) {
   const versions = await storedVersions();
   const complete = await completeLists();
   const isSaved = complete.length > 0;
-  const isUnfinished = !!isRunning || versions.length > complete.length;
+  const isUnfinished = !!isRunning || !!failure || versions.length > complete.length;
   return {
     isSaved,
     isPartial: !isSaved && isUnfinished,

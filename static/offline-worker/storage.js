@@ -23,7 +23,7 @@ async function cachesUnder(prefix) {
 export const storedVersions = () => cachesUnder(VERSION_PREFIX);
 
 /**
- * Creates the cache of a version. Browsers do that even if their storage is full.
+ * Creates the cache of a version. Browsers usually do that even if their storage is full.
  * @param {string} version
  */
 export const openVersion = (version) => caches.open(VERSION_PREFIX + version);

@@ -108,7 +108,7 @@ export async function fromHost(request) {
  * @param {string} path
  */
 async function prefetch(list, path) {
-  const stored = await readFile(list.version, path);
+  const stored = await readFile(list.version, path).catch(() => undefined);
   if (stored) return stored;
 
   const response = await downloadFile(list, path, { stallMs: 2 * LOAD_TIMEOUT_MS });

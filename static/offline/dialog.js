@@ -109,8 +109,9 @@ const downloadUnless = (isSettled) => async (/** @type {() => boolean} */ isCurr
   if (!isCurrent()) return;
   if (!isSettled(status)) return void save();
 
-  // A worker that was stopped or replaced has forgotten its download, and why that has failed.
-  const isPending = status.isOutdated && !status.failure;
+  // A worker that was stopped or replaced has forgotten its download, and why that has failed. Full
+  // storage may hold no trace of it, and then only this page's build shows that there is an update.
+  const isPending = status.isSaved && (status.isOutdated || !status.hasBuild) && !status.failure;
   render(viewOf(isPending ? { ...status, progress: status.progress ?? 0 } : status));
   if (isPending) perform(finishUpdate);
 };
