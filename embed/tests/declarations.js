@@ -205,7 +205,8 @@ function checkProperties(player) {
 async function checkMethods(player) {
   for (const [name, [values, result]] of Object.entries(METHODS)) {
     const promise = Reflect.get(player, name).apply(player, values);
-    if (!(promise instanceof Promise)) throw new Error(`${name}() returns no promise`);
+    // Firefox's driver gives a script a `Promise` of its own.
+    if (!(promise instanceof window.Promise)) throw new Error(`${name}() returns no promise`);
     result.check(await promise, `the result of ${name}()`);
   }
 }
