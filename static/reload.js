@@ -14,7 +14,7 @@
     return response.ok && /build-[\da-f]{16}/.exec(await response.text())?.[0];
   }
 
-  /** @param {Event & {detail?: () => void}} event Its `detail` is called if the build is current. */
+  /** @param {Partial<CustomEvent<() => void>>} event Its `detail` is called if the build is current. */
   async function reloadIfReplaced({ detail }) {
     // If a reload has not let the page start, a second one would not either.
     const [load] = /** @type {PerformanceNavigationTiming[]} */ (
@@ -37,7 +37,7 @@
     }
   }
 
-  // The error event of a script or a style sheet does not bubble.
-  addEventListener("error", (event) => event.target !== window && reloadIfReplaced(event), true);
+  // The error event of a script or a style sheet does not bubble. That of a player has a `detail`.
+  addEventListener("error", (event) => event.target !== window && reloadIfReplaced({}), true);
   addEventListener("raftworks:retry", reloadIfReplaced);
 })();

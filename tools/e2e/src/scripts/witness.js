@@ -5,6 +5,8 @@ const note = (...words) => window.witness.push(words.map(String).join(" "));
 addEventListener(
   "error",
   (event) =>
+    // A player writes its own error to the console too.
+    event instanceof CustomEvent ||
     note(
       event.message || `not loaded: ${event.target.src ?? event.target.href}`,
       event.error?.stack ?? "",

@@ -120,7 +120,11 @@ fn declarations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     script(browser, &format!("{test} await testDeclarations();"))?;
     // The test causes one failure, for its `error` event.
     let errors = browser.take_console_errors()?;
-    check_eq("the console errors", errors.len(), 1)
+    check_eq(
+        &format!("the number of errors in {errors:?}"),
+        errors.len(),
+        1,
+    )
 }
 
 fn solved(browser: &Browser<'_>, _: &TestServer) -> TestResult {
