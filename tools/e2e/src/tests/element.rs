@@ -118,6 +118,9 @@ fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn declarations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let test = include_str!("../../../../embed/tests/declarations.js").replace("\nexport ", "\n");
     script(browser, &format!("{test} await testDeclarations();"))?;
+    // `reload.js` answers an `error` event by downloading the page, and could fail only afterwards.
+    browser
+        .run("return fetch(document.baseURI, { cache: 'reload' }).then((page) => page.text())")?;
     // The test causes one failure, for its `error` event.
     let errors = browser.take_console_errors()?;
     check_eq(
