@@ -135,8 +135,10 @@ impl DeploymentHost {
         self.state().new_host = Some(other.url(""));
     }
 
+    /// Ends the fault, also for the requests that hang. They can take all of a browser's connections.
     pub(crate) fn repair(&self) {
         self.state().fault = None;
+        self.http.resume();
     }
 
     /// Returns the paths of the requests since the last call.

@@ -12,11 +12,12 @@ use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
+use tokio::sync::Notify;
 
 /// A failure that replaces a response, if that response has it as an extension.
 #[derive(Clone, Copy)]
 pub(crate) enum NetworkFault {
-    /// The connection stays open, and nothing arrives.
+    /// The connection stays open, and nothing arrives until [`HttpServer::resume`].
     Hang,
     /// The connection closes.
     Disconnect,
@@ -25,6 +26,7 @@ pub(crate) enum NetworkFault {
 /// A running HTTP server. Dropping it closes the port and all connections.
 pub(crate) struct HttpServer {
     pub(crate) address: SocketAddr,
+    resumed: Arc<Notify>,
     _runtime: Runtime,
 }
 
@@ -38,9 +40,13 @@ impl HttpServer {
         let address = listener.local_addr()?;
 
         let respond = Arc::new(respond);
+        let resumed = Arc::new(Notify::new());
+        let signal = Arc::clone(&resumed);
         let service = service_fn(move |request: Request<Incoming>| {
+            // Subscribe before the fault is chosen, or the signal could fall in between.
+            let resumed = Arc::clone(&signal).notified_owned();
             let response = respond(address.port(), request.uri().path());
-            deliver(response)
+            deliver(response, resumed)
         });
 
         runtime.spawn(async move {
@@ -52,15 +58,25 @@ impl HttpServer {
 
         Ok(HttpServer {
             address,
+            resumed,
             _runtime: runtime,
         })
     }
+
+    /// Answers the requests that hang.
+    pub(crate) fn resume(&self) {
+        self.resumed.notify_waiters();
+    }
 }
 
-async fn deliver(response: Response<Vec<u8>>) -> io::Result<Response<Full<Bytes>>> {
+async fn deliver(
+    response: Response<Vec<u8>>,
+    resumed: impl Future<Output = ()>,
+) -> io::Result<Response<Full<Bytes>>> {
     match response.extensions().get().copied() {
-        Some(NetworkFault::Hang) => std::future::pending().await,
-        Some(NetworkFault::Disconnect) => Err(io::ErrorKind::ConnectionReset.into()),
-        None => Ok(response.map(Full::from)),
+        Some(NetworkFault::Hang) => resumed.await,
+        Some(NetworkFault::Disconnect) => return Err(io::ErrorKind::ConnectionReset.into()),
+        None => {}
     }
+    Ok(response.map(Full::from))
 }
