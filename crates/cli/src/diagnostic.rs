@@ -90,12 +90,12 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
 
     // Call the word "unknown" only if it looks like a typo. Without a suggestion, or with a whole
     // line as one, it may be a valid word in the wrong place.
-    let mistake = error.mistake();
+    let help = error.help();
     let suggests_word = error
         .suggestion
         .as_ref()
         .is_some_and(|text| !text.contains(' '));
-    let noun = if suggests_word && mistake.is_none() {
+    let noun = if suggests_word && help.is_none() {
         noun(&error.expected)
     } else {
         None
@@ -107,10 +107,10 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
         (None, _) => "unexpected end of line".to_owned(),
     };
 
-    // A mistake or a suggestion takes the help line. What was expected then moves next to the
+    // Advice or a suggestion takes the help line. What was expected then moves next to the
     // marker, unless the title already names it.
-    let suggestion = match (mistake, &error.suggestion) {
-        (Some(mistake), _) => Some(mistake.to_string()),
+    let suggestion = match (help, &error.suggestion) {
+        (Some(help), _) => Some(help),
         (None, Some(word)) => Some(format!("did you mean \"{word}\"?")),
         (None, None) => None,
     };

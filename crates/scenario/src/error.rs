@@ -25,6 +25,8 @@ pub struct ParseError {
     pub expected: Expected,
     /// A known word that is similar to `found`, or the whole line in a form that is valid.
     pub suggestion: Option<String>,
+    /// A clause that says what to write instead, if it takes more than `found` to tell.
+    pub(crate) advice: Option<Box<str>>,
 }
 
 impl ParseError {
@@ -39,8 +41,8 @@ impl ParseError {
             Some(found) => format!("\u{201c}{found}\u{201d}"),
             None => "the end of the line".to_owned(),
         };
-        if let Some(mistake) = self.mistake() {
-            return format!("expected {expected}, found {found}; {mistake}");
+        if let Some(help) = self.help() {
+            return format!("expected {expected}, found {found}; {help}");
         }
         match &self.suggestion {
             Some(word) => {
@@ -50,7 +52,15 @@ impl ParseError {
         }
     }
 
-    /// Returns the likely cause of the error. It explains more than the suggestion does.
+    /// Returns a clause that says what to change. It explains more than the suggestion does.
+    pub fn help(&self) -> Option<String> {
+        match &self.advice {
+            Some(advice) => Some(advice.to_string()),
+            None => Some(self.mistake()?.to_string()),
+        }
+    }
+
+    /// Returns the likely cause of the error, if the offending token shows it.
     pub fn mistake(&self) -> Option<Mistake> {
         Mistake::in_token(self.found.as_deref()?, &self.expected)
     }

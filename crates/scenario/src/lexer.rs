@@ -48,7 +48,7 @@ pub(super) struct Lexeme<'a> {
     pub(super) role: Role,
     pub(super) column: u32,
     /// The line from this token on.
-    rest: &'a str,
+    pub(super) rest: &'a str,
 }
 
 /// The names that keep a word such as `s3` from meaning a server.
@@ -380,6 +380,7 @@ impl<'a> TokenCursor<'a> {
             }),
             expected,
             suggestion: None,
+            advice: None,
         }
     }
 
@@ -411,6 +412,7 @@ fn quoted(rest: &str, line: u32, column: u32) -> Result<(Token<'_>, usize), Pars
         found,
         expected: expected.into(),
         suggestion: None,
+        advice: None,
     };
     let opening = rest.chars().next().unwrap_or('"');
     let is_closing = |c: char| c == '"' || (opening != '"' && is_quotation_mark(c));

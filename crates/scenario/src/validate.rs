@@ -116,6 +116,7 @@ fn reference_error(reference: &Reference, mismatch: Mismatch) -> ParseError {
         found: Some(shorten(&reference.found)),
         expected: mismatch.expected,
         suggestion: mismatch.suggestion,
+        advice: None,
     }
 }
 
@@ -142,6 +143,7 @@ pub(super) fn validate_logs(scenario: &Scenario, references: &[Reference]) -> Ve
             found: Some(shorten(&entry.found)),
             expected: Expected::PossibleLog(impossible),
             suggestion: None,
+            advice: None,
         });
     }
     errors

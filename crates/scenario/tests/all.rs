@@ -15,6 +15,7 @@ mod generate;
 mod initial_logs;
 mod inspection;
 mod interactive_steps;
+mod labels;
 mod language;
 mod language_roundtrip;
 mod scenarios;

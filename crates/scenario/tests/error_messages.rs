@@ -48,7 +48,8 @@ fn a_label_is_short_and_belongs_to_a_server() {
             "at most 16 characters",
         ),
         ("server 1 label Frankfurt", 16, "quoted text"),
-        ("server 4 label \"Frankfurt\"", 8, "a server from 1 to 3"),
+        ("server 0 label \"Frankfurt\"", 8, "a server from 1 to"),
+        ("server 1 name Frankfurt", 10, "expected “label” or"),
     ] {
         let error = Scenario::parse(&format!("servers 3\n{line}")).expect_err(line);
         assert_eq!((error.line, error.column), (2, column), "{error}");
@@ -116,6 +117,12 @@ fn a_misplaced_keyword_gets_its_whole_form() {
         ("then option pre-vote on", "then switch pre-vote on"),
         ("at 2s expect leader", "expect leader at 2s"),
         ("at 2s servers 3", "servers 3"),
+        ("at 2s show quorum", "at 2s say \"…\" show quorum"),
+        ("show quorum at 2s", "at 2s say \"…\" show quorum"),
+        ("then outline 1 2", "then say \"…\" outline 1 2"),
+        ("server 2 name \"infra1\"", "server 2 label \"infra1\""),
+        ("server 3 \"infra2\"", "server 3 label \"infra2\""),
+        ("server 3 = \"a b\"", "server 3 label \"a b\""),
     ] {
         assert_eq!(correction(typed).as_deref(), Some(whole), "{typed}");
     }
@@ -287,5 +294,40 @@ fn a_take_over_between_two_rounds_ends_a_repeating_step() {
     }
     for result in checker.finish(run.world()) {
         assert!(result.holds, "{}: {}", result.text, result.detail());
+    }
+}
+
+#[test]
+fn a_key_or_value_with_a_delimiter_is_told_its_quotes() {
+    for (line, typed, quoted) in [
+        ("at 3s write @", "user:1=alice", "\"user:1\"=alice"),
+        ("at 3s write @", "color=#ff0000", "color=\"#ff0000\""),
+        ("at 3s write color = @", "#ff0000", "\"#ff0000\""),
+        ("at 3s write @ to 2", "é=http://a", "é=\"http://a\""),
+        ("at 3s write @", "tag#1=YQ==", "\"tag#1\"=\"YQ==\""),
+        ("at 3s read @", "a|b", "\"a|b\""),
+        ("at 3s cas x @ c", "a->b", "\"a->b\""),
+        ("expect @ by 2s", "user:1=alice", "\"user:1\"=alice"),
+    ] {
+        let text = line.replace('@', typed);
+        let help = format!("needs quotes, so write {quoted}");
+        let error = refusal(&text);
+        assert!(error.message().ends_with(&help), "{text}: {error}");
+        assert_eq!(Scenario::check(&line.replace('@', quoted)), []);
+
+        if let Some(action) = text.strip_prefix("at 3s ") {
+            let typed = Scenario::default().parse_actions(action).expect_err(action);
+            assert_eq!(typed.message(), error.message());
+        }
+    }
+
+    // Quotes would repair none of these.
+    for text in [
+        "at 3s write x:1",
+        "at 3s write x= # Later.",
+        "at 3s read x=1",
+        "title a:b",
+    ] {
+        assert_eq!(refusal(text).help(), None, "{text}");
     }
 }

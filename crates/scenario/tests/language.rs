@@ -76,7 +76,7 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "at 1s say \"a\" bet leeder",
-            "line 1, column 19: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}leeder\u{201d}; did \
+            "line 1, column 19: expected servers: a number, a word such as leader or majority, or one that a \u{201c}name\u{201d} step defines, found \u{201c}leeder\u{201d}; did \
              you mean \u{201c}leader\u{201d}?",
         ),
         (
@@ -118,7 +118,7 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "server 3 campain off",
-            "line 1, column 10: expected a per-server setting, such as campaign off, \
+            "line 1, column 10: expected “label” or a per-server setting, such as campaign off, \
              found \u{201c}campain\u{201d}; did you mean \u{201c}campaign\u{201d}?",
         ),
         (
@@ -133,12 +133,12 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "at 1s crash leeder",
-            "line 1, column 13: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}leeder\u{201d}; did \
+            "line 1, column 13: expected servers: a number, a word such as leader or majority, or one that a \u{201c}name\u{201d} step defines, found \u{201c}leeder\u{201d}; did \
              you mean \u{201c}leader\u{201d}?",
         ),
         (
             "servers 3\nat 1s name leader as boss\nat 2s partition bos 4 | rest",
-            "line 3, column 17: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}bos\u{201d}; did \
+            "line 3, column 17: expected servers: a number, a word such as leader or majority, or one that a \u{201c}name\u{201d} step defines, found \u{201c}bos\u{201d}; did \
              you mean \u{201c}boss\u{201d}?",
         ),
         (

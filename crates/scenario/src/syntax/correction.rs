@@ -15,12 +15,12 @@
 use std::borrow::Cow;
 
 use super::step::timing;
-use super::{add_line, completions_after};
+use super::{Quoted, add_line, completions_after};
 use crate::Scenario;
 use crate::error::{ParseError, nearest};
 use crate::expected_input::{Expected, SyntaxElement};
 use crate::keywords::STATEMENTS;
-use crate::lexer::TokenCursor;
+use crate::lexer::{Token, TokenCursor};
 use crate::validate::{Reference, ReferenceKind, validate, validate_names};
 
 /// The schedule of a step that was typed without one.
@@ -37,7 +37,7 @@ const LINE_LEADS: [&str; 8] = [
     "server 1",
 ];
 /// The leads after a schedule.
-const STEP_LEADS: [&str; 3] = ["", "switch", "set all -> all"];
+const STEP_LEADS: [&str; 4] = ["", "switch", "set all -> all", "say \"\u{2026}\""];
 /// The keywords that introduce a setting in one place, each with its replacement in another.
 const INTRODUCERS: [(&str, &str); 6] = [
     ("option", ""),
@@ -218,8 +218,9 @@ fn keywords_after(schedule: &str, lead: &str) -> Vec<Cow<'static, str>> {
     completions_after(&join(&[schedule, lead]))
 }
 
-/// Returns `text` as it is, with a hyphen after the refused word, as `election timeout` needs, and
-/// with a `similar` keyword instead of that word.
+/// Returns `text` as it is, with a hyphen after the refused word, as `election timeout` needs, with
+/// a `similar` keyword instead of that word, and with `label` before the text that ends a server's
+/// line.
 fn spellings(text: &str, error: &ParseError, similar: Option<&str>) -> Vec<String> {
     let Ok(mut line) = TokenCursor::new(1, text) else {
         return Vec::new();
@@ -231,6 +232,11 @@ fn spellings(text: &str, error: &ParseError, similar: Option<&str>) -> Vec<Strin
         line.skip();
     }
     let before = consumed(code, &line);
+    if error.expected == Expected::Element(SyntaxElement::LabelOrOverride)
+        && let Some(Token::Text(label)) = line.tokens().last()
+    {
+        spellings.push(join(&[before, "label", &Quoted(label).to_string()]));
+    }
     if let Some(word) = line.peek_word() {
         line.skip();
         if !line.is_at_end() {

@@ -19,8 +19,10 @@
 //! - `setting`: the setup. `option`, `client` and `picture` have a grammar of their own.
 //! - `time` and `value`: times, and other literals such as percentages.
 //! - `correction`: the whole form of a refused line whose keyword belongs elsewhere.
+//! - `advice`: the help for a label in place of a number, and for missing quotes.
 
 mod action;
+mod advice;
 mod attack;
 mod challenge;
 mod client;
@@ -42,16 +44,18 @@ use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
 use action::{action, single_action};
+use advice::{Labels, advise, whole_action, with_advice};
 use correction::{LinesAbove, explain};
 use expect::expectation;
 use link::{is_two_way, way_back};
-use raftworks_sim::notation::DisplayMicros;
 pub(super) use raftworks_sim::notation::Quoted;
+use raftworks_sim::notation::{DisplayMicros, SELECTORS};
 use raftworks_sim::{Action, LinkChange, Time, sort_by_rank};
 use setting::{setting, write_cluster};
 use step::{is_saved_caption, saved_caption, step};
 use time::{MAX_TIME_US, action_time};
 
+pub(super) use self::advice::ambiguous_servers;
 pub use self::selector::parse_server;
 pub use self::step::is_saved_action;
 pub(super) use self::time::respell_time;
@@ -93,6 +97,8 @@ impl Scenario {
         let explain: Explain = |error, _, _| error;
 
         let (scenario, errors) = parse(text, 1, explain);
+        #[cfg(not(target_arch = "wasm32"))]
+        let errors = with_advice(errors, text);
         match errors.into_iter().next() {
             Some(error) => Err(error),
             None => Ok(scenario),
@@ -102,7 +108,7 @@ impl Scenario {
     /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
     /// line. The result is empty if the scenario is valid.
     pub fn check(text: &str) -> Vec<ParseError> {
-        parse(text, MAX_ERRORS, explain).1
+        with_advice(parse(text, MAX_ERRORS, explain).1, text)
     }
 
     /// Like [`parse_action`], but `s3` is a name if this scenario defines it.
@@ -120,9 +126,20 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns an error if `text` is too long, is not an action, or uses a name that this scenario
-    /// does not define.
+    /// does not define. A server such as `S1` is refused if that is another server's label.
     pub fn parse_actions(&self, text: &str) -> Parsed<Vec<Action>> {
         check_size(text)?;
+        let labels = Labels::new(self, whole_action);
+        let actions = self
+            .typed_actions(text, &labels)
+            .map_err(|error| advise(error, text, &labels, whole_action))?;
+        match labels.ambiguity(1, text) {
+            Some(error) => Err(error),
+            None => Ok(actions),
+        }
+    }
+
+    fn typed_actions(&self, text: &str, labels: &Labels<'_>) -> Parsed<Vec<Action>> {
         let names = self.server_like_names();
         let mut line = cursor(1, text, &names)?;
         let action = action(&mut line)?;
@@ -133,9 +150,8 @@ impl Scenario {
             None => vec![action],
         };
 
-        // The article in "crash the leader" parses as a name, which selects no server.
         let mut references = line.into_references();
-        references.retain(|reference| !matches!(&*reference.found.to_lowercase(), "a" | "the"));
+        references.retain(|reference| !is_article(reference, text, labels));
         validate_names(&references, &self.names())?;
         Ok(actions)
     }
@@ -156,6 +172,20 @@ impl Scenario {
         }
         names
     }
+}
+
+/// Returns whether `word` in the line `text` is an article, as in "crash the leader". That parses
+/// as a name, which selects no server.
+fn is_article(word: &Reference, text: &str, labels: &Labels<'_>) -> bool {
+    if !matches!(&*word.found, "a" | "the") {
+        return false;
+    }
+    let rest: String = text.chars().skip(word.column as usize - 1).collect();
+    let next = rest.split_whitespace().nth(1).unwrap_or_default();
+    let has_noun = SELECTORS
+        .iter()
+        .any(|(noun, _)| noun.eq_ignore_ascii_case(next));
+    has_noun || !labels.contains(&word.found)
 }
 
 /// Parses as much of `text` as possible, stopping after `max_errors` errors.
@@ -365,6 +395,7 @@ fn check_bytes(bytes: usize, max: usize) -> Parsed<()> {
         found: Some(bytes.to_string()),
         expected: Expected::Within(InputLimit::TextBytes, max as u64),
         suggestion: None,
+        advice: None,
     })
 }
 

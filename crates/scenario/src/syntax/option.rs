@@ -65,9 +65,13 @@ pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
     })
 }
 
-/// Parses an override for `server`, such as `campaign off`.
-pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> Parsed<Setting> {
-    let kind = line.require_one_of(SyntaxElement::ServerOverride, &OVERRIDES)?;
+/// Parses an override for `server`, such as `campaign off`. Reports `expected` if there is none.
+pub(super) fn server_override(
+    server: ServerId,
+    expected: SyntaxElement,
+    line: &mut TokenCursor<'_>,
+) -> Parsed<Setting> {
+    let kind = line.require_one_of(expected, &OVERRIDES)?;
     let server_override = match kind {
         OverrideKind::ElectionTimeout => {
             let span = span(line)?;
@@ -114,7 +118,7 @@ pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         return Ok(Setting::Heartbeat(time(line)?.0));
     }
     if line.take_word("server") {
-        return server_override(server(line)?, line);
+        return server_override(server(line)?, SyntaxElement::ServerOverride, line);
     }
     if line.take_word("rule") {
         let rule = rule(line)?;

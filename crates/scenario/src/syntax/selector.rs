@@ -91,7 +91,15 @@ pub fn parse_server(word: &str) -> Option<ServerId> {
     Some(ServerId(id))
 }
 
+/// Parses the ID of a server that the scenario must have.
 pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
+    let id = any_server(line)?;
+    line.record_reference(ReferenceKind::Server(id));
+    Ok(id)
+}
+
+/// Parses the ID of a server that need not exist yet.
+pub(super) fn any_server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
     let word = line.peek_word().unwrap_or_default();
     let Some(id) = parse_server(word) else {
         return Err(line.expected((InputLimit::Server, MAX_SERVERS)));
@@ -101,7 +109,6 @@ pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
     }
 
     line.consume_as(Role::Server);
-    line.record_reference(ReferenceKind::Server(id));
     Ok(id)
 }
 

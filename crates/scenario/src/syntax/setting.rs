@@ -11,7 +11,7 @@ use raftworks_sim::{ClusterSettings, InitialLog, Setting};
 use super::client::client;
 use super::link::{endpoints, is_two_way, link_properties};
 use super::option::{heartbeat, members, on_or_off, option, rule, server_override};
-use super::selector::server;
+use super::selector::{any_server, server};
 use super::time::{delay_distribution, span, time};
 use super::value::{number, percentage, quoted_text};
 use super::{MAX_CLIENTS, Parsed, check_limit, checked, picture};
@@ -72,14 +72,7 @@ pub(super) fn setting(
         "option" => {
             cluster.set(option(line)?);
         }
-        "server" => {
-            let server = server(line)?;
-            if line.take_word("label") {
-                scenario.server_labels.push((server, picture::label(line)?));
-            } else {
-                cluster.set(server_override(server, line)?);
-            }
-        }
+        "server" => server_setting(scenario, line)?,
         "rule" => {
             let rule = rule(line)?;
             line.require_word("off")?;
@@ -88,6 +81,21 @@ pub(super) fn setting(
         "link" => initial_link(&mut scenario.links, line)?,
         _ => unreachable!("every word in `STATEMENTS` has an arm here or in `statement`"),
     }
+    Ok(())
+}
+
+/// Parses a label or an override for one server, such as `3 campaign off`.
+fn server_setting(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let server = any_server(line)?;
+    // The user may add this server, so no step has to.
+    if line.take_word("label") {
+        scenario.server_labels.push((server, picture::label(line)?));
+        return Ok(());
+    }
+
+    line.record_reference(ReferenceKind::Server(server));
+    let setting = server_override(server, SyntaxElement::LabelOrOverride, line)?;
+    scenario.cluster.set(setting);
     Ok(())
 }
 

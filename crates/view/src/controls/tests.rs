@@ -287,6 +287,7 @@ fn the_initial_setup_is_left_to_the_editor() {
         "servers 25",
         "members 1 2 3",
         "reorder on",
+        "server 3 label \"Virginia\"",
         "client pause 5ms timeout 1s keys 10 zipf reads 50% stale cas 10%",
         "client every 20ms outstanding 4 retry off duplicate 5% abandon 2%",
     ] {

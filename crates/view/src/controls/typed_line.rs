@@ -30,7 +30,9 @@ pub fn parse_line(line: &str, scenario: &Scenario) -> Result<Vec<Action>, LineEr
     let (keyword, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     let keyword = &*keyword.to_ascii_lowercase();
 
+    let third_word = line.split_whitespace().nth(2).unwrap_or_default();
     let action = match keyword {
+        "server" if third_word.eq_ignore_ascii_case("label") => return Err(LineError::NeedsEditor),
         "option" => format!("switch {rest}"),
         "election-timeout" | "heartbeat" | "server" | "rule" => format!("switch {line}"),
         "latency" | "loss" => format!("set all -> all {line}"),
