@@ -6,9 +6,8 @@ use serde_json::json;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::files::drop_part;
-use crate::support::Page;
+use crate::support::{BUILD_CSS, Page};
 
-const BUILD_CSS: &str = include!("../../static/build/parts.in");
 const UNSAVED: &str = "[data-part=unsaved]";
 
 async fn open_build() -> Page {
@@ -25,8 +24,7 @@ async fn reload(page: &Page) {
 /// Adds the tab's styles, records downloads instead of starting them, and switches to the tab.
 async fn enter_build(page: &Page) {
     page.eval(&format!(
-        r#"document.head.insertAdjacentHTML('beforeend', '<link data-loaded href="/build.css">');
-        document.head.appendChild(document.createElement('style')).textContent = {};
+        r#"document.head.appendChild(document.createElement('style')).textContent = {};
         URL.createObjectURL = (blob) => ((window.saved = blob), 'blob:');
         HTMLAnchorElement.prototype.click = function () {{ window.savedName = this.download; }};
         null"#,

@@ -2,15 +2,15 @@
 
 import { Clock } from "/tests/support/clock.js";
 import * as input from "/tests/support/input.js";
+import { illegibleTexts } from "/tests/support/legibility.js";
 
 /** The script that the test runner has generated for the tests' WebAssembly module. */
 const BINDINGS = "/wasm-bindgen-test.js";
-const REDUCED_MOTION = "(prefers-reduced-motion: reduce)";
 /** Frames that a change needs to appear: one to render, one to measure and one to redraw. */
 const SETTLING_FRAMES = 3;
 
-function memoryStorage() {
-  const items = new Map();
+function memoryStorage(entries) {
+  const items = new Map(entries);
   return {
     getItem: (key) => items.get(key) ?? null,
     setItem: (key, value) => items.set(key, value),
@@ -24,10 +24,7 @@ function memoryStorage() {
 
 export class Frame {
   #iframe = document.createElement("iframe");
-  #storage = {
-    localStorage: { value: memoryStorage(), configurable: true },
-    sessionStorage: { value: memoryStorage(), configurable: true },
-  };
+  #storage;
   #module;
   #settings;
   #clock;
@@ -38,8 +35,13 @@ export class Frame {
   /** The app's first panic or uncaught exception. */
   #failure;
 
-  constructor(module) {
+  /** Creates a browser tab, whose local storage starts with the given pairs of key and value. */
+  constructor(module, stored = []) {
     this.#module = module;
+    this.#storage = {
+      localStorage: { value: memoryStorage(stored), configurable: true },
+      sessionStorage: { value: memoryStorage(), configurable: true },
+    };
   }
 
   /** Calls one of the methods below. The arguments and the result are JSON. */
@@ -50,16 +52,22 @@ export class Frame {
 
   /** Like `call`, but waits until the page shows the effect, and reports a failure of the app. */
   async perform(method, json) {
+    const result = await this.run(() => this[method](...JSON.parse(json)), method !== "tick");
+    return JSON.stringify(result ?? null);
+  }
+
+  /** Like `perform`, for a caller in JavaScript. */
+  async run(action, settles = true) {
     let result;
     try {
-      result = await this[method](...JSON.parse(json));
-      if (method !== "tick") await this.#settle();
+      result = await action();
+      if (settles) await this.#settle();
     } catch (error) {
       this.#failure ??= `${error.message}\nThe page says: ${this.texts("body")}`;
     }
 
     if (this.#failure) throw new Error(this.#failure);
-    return JSON.stringify(result ?? null);
+    return result;
   }
 
   open(settings) {
@@ -67,31 +75,38 @@ export class Frame {
     Object.assign(this.#iframe, { width, height, src: `/tests/support/frame.html${address}` });
     // A transparent frame is laid out and takes clicks, but the browser need not paint it.
     this.#iframe.style = "position: fixed; top: 0; left: 0; border: 0; opacity: 0";
+    // Chromium then skips more of that work, but other browsers may stop the frame's observers.
+    if (settings.isOffScreen) this.#iframe.style.top = "-10000px";
     document.body.append(this.#iframe);
     return this.#start();
   }
 
   reload() {
-    this.#window.location.reload();
+    this.window.location.reload();
     return this.#start();
+  }
+
+  useTouch() {
+    this.#settings.touch = true;
+    return this.reload();
   }
 
   /** Changes the fragment, as the address bar does. */
   navigate(fragment) {
-    this.#window.location.hash = fragment;
-    return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
+    this.window.location.hash = fragment;
+    return new Promise((resolve) => (this.window.onhashchange = () => resolve()));
   }
 
   /** Presses the browser's Back button if `entries` is -1, or Forward if it is 1. */
   go(entries) {
-    this.#window.history.go(entries);
-    return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
+    this.window.history.go(entries);
+    return new Promise((resolve) => (this.window.onhashchange = () => resolve()));
   }
 
   /** Loads the app again, as a link from another page of the site does. */
   visit(fragment) {
     // A different query keeps the browser from only changing the fragment.
-    const { location } = this.#window;
+    const { location } = this.window;
     location.replace(`${location.pathname}${location.search || "?"}x${fragment}`);
     return this.#start();
   }
@@ -99,7 +114,7 @@ export class Frame {
   killAndOpen(fragment) {
     // Whatever the old page writes from now on is lost.
     const lost = { value: memoryStorage() };
-    Object.defineProperties(this.#window, { localStorage: lost, sessionStorage: lost });
+    Object.defineProperties(this.window, { localStorage: lost, sessionStorage: lost });
     this.#storage.sessionStorage.value = memoryStorage();
     return this.visit(fragment);
   }
@@ -126,15 +141,20 @@ export class Frame {
   }
 
   evaluate(script) {
-    return this.#window.eval(script);
+    return this.window.eval(script);
   }
 
   texts(selector) {
-    return input.visible(this.#window.document, selector).map(input.textOf);
+    return input.visible(this.window.document, selector).map(input.textOf);
+  }
+
+  layoutProblems() {
+    const hidden = new this.window.Function(this.#settings.visibility)();
+    return [...hidden, ...illegibleTexts(this.window)];
   }
 
   hasControl(name) {
-    return input.findNamed(this.#window.document, input.CONTROLS, name) !== undefined;
+    return input.findNamed(this.window.document, input.CONTROLS, name) !== undefined;
   }
 
   click(name) {
@@ -155,28 +175,28 @@ export class Frame {
 
   async press(...chords) {
     for (const chord of chords) {
-      input.press(this.#window, chord);
+      input.press(this.window, chord);
       await this.tick(0);
     }
   }
 
   async keyDown(properties) {
-    input.keyDown(this.#window, properties);
+    input.keyDown(this.window, properties);
     await this.tick(0);
   }
 
-  get #window() {
+  get window() {
     return this.#iframe.contentWindow;
   }
 
   #first(selector) {
-    const [element] = input.visible(this.#window.document, selector);
+    const [element] = input.visible(this.window.document, selector);
     if (!element) throw new Error(`nothing visible matches ${selector}`);
     return element;
   }
 
   #named(selector, name) {
-    const control = input.findNamed(this.#window.document, selector, name);
+    const control = input.findNamed(this.window.document, selector, name);
     if (!control) throw new Error(`no visible control is named "${name}"`);
     return control;
   }
@@ -185,7 +205,7 @@ export class Frame {
   async #start() {
     await new Promise((resolve) => (this.#iframe.onload = resolve));
 
-    const window = this.#window;
+    const window = this.window;
     this.#clock = new Clock(window);
     Object.defineProperties(window, this.#storage);
     // The app pauses while it is out of view, which depends on the size of the runner's window.
@@ -202,6 +222,7 @@ export class Frame {
     window.document.getElementById("app").dataset.mode = this.#settings.mode;
     window.focus();
     window.eval(this.#settings.script);
+    this.#settings.prepare?.(window);
     const bindings = await window.eval(`import("${BINDINGS}")`);
     // The bindings recognize only options that belong to their own window.
     const options = Object.assign(new window.Object(), { module_or_path: this.#module });
@@ -210,7 +231,7 @@ export class Frame {
   }
 
   #trackSpeech() {
-    const { document, MutationObserver } = this.#window;
+    const { document, MutationObserver } = this.window;
     const record = ({ target, addedNodes }) => {
       if (target.matches("[data-part=announcer]") && addedNodes.length > 0)
         this.#speech.push(addedNodes[0].data);
@@ -221,7 +242,7 @@ export class Frame {
 
   #trackSizes() {
     const sizes = (this.#sizes = new Map());
-    const { prototype } = this.#window.ResizeObserver;
+    const { prototype } = this.window.ResizeObserver;
     const { observe } = prototype;
     prototype.observe = function (element, options) {
       sizes.set(element, undefined);
@@ -242,15 +263,21 @@ export class Frame {
   }
 
   #addStyles() {
-    const window = this.#window;
-    const { styles, reducedMotion } = this.#settings;
-    // A script cannot set the preference, so its query becomes one with a known result.
-    const known = reducedMotion ? "(min-width: 0px)" : "(max-width: 0px)";
+    const window = this.window;
+    const { styles, reducedMotion, touch } = this.#settings;
+    // A script cannot set these features, so each query becomes one with a known result.
+    const known = (matches) => (matches ? "(min-width: 0px)" : "(max-width: 0px)");
+    const resolve = (text) =>
+      text
+        .replaceAll("(prefers-reduced-motion: reduce)", known(reducedMotion))
+        .replaceAll("(pointer: coarse)", known(touch))
+        .replaceAll("(pointer: fine)", known(!touch));
     const matchMedia = window.matchMedia.bind(window);
-    window.matchMedia = (query) => matchMedia(query.replace(REDUCED_MOTION, known));
+    window.matchMedia = (query) => matchMedia(resolve(query));
 
     const sheet = window.document.createElement("style");
-    sheet.textContent = styles.replaceAll(REDUCED_MOTION, known);
+    sheet.textContent = resolve(styles);
+    if (touch) sheet.append("* { scrollbar-width: none !important }");
     window.document.head.append(sheet);
   }
 
@@ -262,7 +289,7 @@ export class Frame {
       await this.tick(0);
     }
     // CSS animations follow the real clock.
-    for (const animation of this.#window.document.getAnimations()) {
+    for (const animation of this.window.document.getAnimations()) {
       if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
     }
   }

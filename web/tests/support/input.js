@@ -15,7 +15,7 @@ export function visible(root, selector) {
   return [...root.querySelectorAll(selector)].filter(isVisible);
 }
 
-function namesOf(element) {
+export function namesOf(element) {
   const label = element.ownerDocument.getElementById(element.getAttribute("aria-labelledby"));
   const texts = [element, label, ...(element.labels ?? [])].filter(Boolean).map(textOf);
   return [...texts, element.getAttribute("aria-label"), element.placeholder].filter(Boolean);
@@ -31,7 +31,7 @@ export function findNamed(document, selector, wanted) {
 }
 
 /** Returns a point at which a pointer would hit `element`, and the innermost element there. */
-function aimAt(element) {
+export function aimAt(element) {
   element.scrollIntoView({ block: "nearest", inline: "nearest", behavior: "instant" });
   const { left, top, width, height } = element.getBoundingClientRect();
   // Other links may cross the middle of a link.
@@ -94,7 +94,7 @@ export function keyDown(window, properties) {
   } else if (key === "Enter" && target.matches("input")) {
     notify(target, "change");
     target.form?.requestSubmit();
-  } else if (key.length === 1 && target.matches("input, textarea")) {
+  } else if (key.length === 1 && typeof target.selectionStart === "number") {
     target.setRangeText(key, target.selectionStart, target.selectionEnd, "end");
     notify(target, "input");
   }

@@ -35,6 +35,17 @@ const PANELS_CSS: &str = include!("../../../static/panels/parts.in");
 const PLAYGROUND_CSS: &str = include!("../../../static/playground/parts.in");
 const LABS_CSS: &str = include_str!("../../../static/labs.css");
 const PICTURES_CSS: &str = include_str!("../../../static/pictures.css");
+/// The style sheets of the playground, except that of Build.
+pub(crate) const PAGE_STYLES: [&str; 6] = [
+    CLUSTER_CSS,
+    STYLE_CSS,
+    PANELS_CSS,
+    PLAYGROUND_CSS,
+    LABS_CSS,
+    PICTURES_CSS,
+];
+pub(crate) const BUILD_CSS: &str = include!("../../../static/build/parts.in");
+const VISIBILITY_JS: &str = include_str!("../../../tools/e2e/src/scripts/visibility.js");
 const THEME_JS: &str = include_str!("../../../static/theme.js");
 const TRANSLATORS_JS: &str = include_str!("../../../static/translators.js");
 
@@ -74,15 +85,7 @@ impl Page {
     }
 
     pub(crate) async fn open_on(device: Device, fragment: &str) -> Page {
-        let styles = [
-            CLUSTER_CSS,
-            STYLE_CSS,
-            PANELS_CSS,
-            PLAYGROUND_CSS,
-            LABS_CSS,
-            PICTURES_CSS,
-        ];
-        Page::start(device, "page", fragment, &styles).await
+        Page::start(device, "page", fragment, &PAGE_STYLES).await
     }
 
     /// Opens a scenario's text in Explore, paused at its start.
@@ -113,6 +116,11 @@ impl Page {
         self.perform("reload", json!([])).await;
     }
 
+    /// Reloads the page as on a touch screen, which has larger controls and no scroll bars.
+    pub(crate) async fn use_touch(&self) {
+        self.perform("useTouch", json!([])).await;
+    }
+
     /// Enters a different fragment in the address bar.
     pub(crate) async fn navigate(&self, fragment: &str) {
         self.perform("navigate", json!([fragment])).await;
@@ -139,23 +147,29 @@ impl Page {
     }
 
     async fn start(device: Device, mode: &str, address: &str, styles: &[&str]) -> Page {
-        let script = match mode {
-            "page" => [THEME_JS, TRANSLATORS_JS].concat(),
-            _ => TRANSLATORS_JS.to_owned(),
-        };
-        let settings = json!({
-            "width": device.width,
-            "height": device.height,
-            "reducedMotion": device.reduced_motion,
-            "mode": mode,
-            "address": address,
-            "styles": styles.concat(),
-            "script": script,
-        });
+        let settings = frame_settings(device, mode, address, styles);
         let page = Page(Frame::new(wasm_bindgen::module()));
         page.perform("open", json!([settings])).await;
         page
     }
+}
+
+/// Returns the argument of `Frame.open` in `frame.js`.
+pub(crate) fn frame_settings(device: Device, mode: &str, address: &str, styles: &[&str]) -> Value {
+    let script = match mode {
+        "page" => [THEME_JS, TRANSLATORS_JS].concat(),
+        _ => TRANSLATORS_JS.to_owned(),
+    };
+    json!({
+        "width": device.width,
+        "height": device.height,
+        "reducedMotion": device.reduced_motion,
+        "mode": mode,
+        "address": address,
+        "styles": styles.concat(),
+        "script": script,
+        "visibility": VISIBILITY_JS,
+    })
 }
 
 /// Input.
@@ -305,6 +319,11 @@ impl Page {
     /// Returns whether [`Page::click`] would find a control.
     pub(crate) fn has_control(&self, name: &str) -> bool {
         self.read("hasControl", json!([name]))
+    }
+
+    /// Describes each text and control that is covered, clipped or too short to read.
+    pub(crate) fn layout_problems(&self) -> Vec<String> {
+        self.read("layoutProblems", json!([]))
     }
 
     /// Returns `raftworks.state()`.

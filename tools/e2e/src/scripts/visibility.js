@@ -10,7 +10,25 @@ const CONTROLS = "button, a[href], input, select, textarea, summary, [role=slide
 // Pixels by which a box may stick out, for rounding and for line boxes that exceed their glyphs.
 const TOLERANCE = 3;
 
-const ancestors = (element) => (element ? [element, ...ancestors(element.parentElement)] : []);
+/** Remembers the result for each element. The random user runs this script after every step. */
+function memoize(compute, results = new Map()) {
+  return (element) => {
+    if (!results.has(element)) results.set(element, compute(element));
+    return results.get(element);
+  };
+}
+
+const ancestors = memoize((box) => (box ? [box, ...ancestors(box.parentElement)] : []));
+const styleOf = memoize((element) => {
+  const { position, display, overflowX, overflowY, clipPath, textOverflow } =
+    getComputedStyle(element);
+  return { position, display, overflowX, overflowY, clipPath, textOverflow };
+});
+const isOpaque = (element) =>
+  !["rgba(0, 0, 0, 0)", "transparent"].includes(getComputedStyle(element).backgroundColor);
+/** The boxes of elements, until something scrolls. */
+const boxes = new Map();
+const boxOf = memoize((element) => element.getBoundingClientRect(), boxes);
 const canScroll = (overflow) => overflow === "auto" || overflow === "scroll";
 
 function describe(element) {
@@ -20,7 +38,7 @@ function describe(element) {
 
 /** Returns whether an element is meant to be seen, and not only by screen readers. */
 function isShown(element) {
-  const isForScreenReaders = (box) => getComputedStyle(box).clipPath === "inset(50%)";
+  const isForScreenReaders = (box) => styleOf(box).clipPath === "inset(50%)";
   return (
     element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
     !ancestors(element).some(isForScreenReaders)
@@ -32,7 +50,7 @@ function clippingAncestors(element) {
   const found = [];
   let position = "static";
   for (const box of ancestors(element)) {
-    const style = getComputedStyle(box);
+    const style = styleOf(box);
     if (position === "fixed" || box === document.body) break;
     // An absolutely positioned element escapes the boxes inside its containing block.
     if (position === "absolute" && style.position === "static") continue;
@@ -45,13 +63,14 @@ function clippingAncestors(element) {
 /** Scrolls as a user could, to bring a box to the middle of each scroll container. */
 function reveal(measure, containers) {
   for (const container of containers) {
-    const { overflowX, overflowY } = getComputedStyle(container);
+    const { overflowX, overflowY } = styleOf(container);
     const [box, frame] = [measure(), container.getBoundingClientRect()];
     if (canScroll(overflowX))
       container.scrollLeft += (box.left + box.right - frame.left - frame.right) / 2;
     if (canScroll(overflowY))
       container.scrollTop += (box.top + box.bottom - frame.top - frame.bottom) / 2;
   }
+  boxes.clear();
 }
 
 function sticksOut(box, frame) {
@@ -65,8 +84,13 @@ function sticksOut(box, frame) {
 
 /** Returns the element that hides `element` at a point, if any. A control must also get the click. */
 function coverAt(element, x, y, isControl) {
-  const isOpaque = (box) =>
-    !["rgba(0, 0, 0, 0)", "transparent"].includes(getComputedStyle(box).backgroundColor);
+  // A hit test is slow in a drawing, and needless where no background could hide a text.
+  const isAtPoint = ({ left, right, top, bottom }) =>
+    left <= x && x <= right && top <= y && y <= bottom;
+  const mayHide = (other) => isAtPoint(boxOf(other)) && !other.contains(element);
+  if (!isControl && !opaqueElements.some(mayHide)) return undefined;
+  if (element.contains(document.elementFromPoint(x, y))) return undefined;
+
   for (const above of document.elementsFromPoint(x, y)) {
     if (above.contains(element) || element.contains(above) || above.closest(POPUPS))
       return undefined;
@@ -77,22 +101,23 @@ function coverAt(element, x, y, isControl) {
 
 function findProblem(element, measure, isControl) {
   const containers = clippingAncestors(isControl ? element.parentElement : element);
-  reveal(measure, containers);
-  const box = measure();
+  if (!problemInPlace(element, measure(), containers, isControl)) return undefined;
 
+  reveal(measure, containers);
+  return problemInPlace(element, measure(), containers, isControl);
+}
+
+function problemInPlace(element, box, containers, isControl) {
   // A control can be taller than its scroll container. The lines of its text are checked separately.
   if (
     isControl &&
     containers.some(
-      (container) =>
-        canScroll(getComputedStyle(container).overflowY) && box.height > container.clientHeight,
+      (container) => canScroll(styleOf(container).overflowY) && box.height > container.clientHeight,
     )
   )
     return undefined;
 
-  const clipping = containers.find((container) =>
-    sticksOut(box, container.getBoundingClientRect()),
-  );
+  const clipping = containers.find((container) => sticksOut(box, boxOf(container)));
   if (clipping) return `is clipped by ${describe(clipping)}`;
   if (sticksOut(box, { left: 0, top: 0, right: innerWidth, bottom: innerHeight }))
     return "is off screen";
@@ -110,11 +135,9 @@ function findProblem(element, measure, isControl) {
 }
 
 const root = document.querySelector("dialog:modal") ?? document.body;
-const scrolled = [...root.querySelectorAll("*"), root].map((element) => [
-  element,
-  element.scrollLeft,
-  element.scrollTop,
-]);
+const elements = [...root.querySelectorAll(":not(svg *)"), root];
+const opaqueElements = elements.filter((element) => element.checkVisibility() && isOpaque(element));
+const scrolled = elements.map((element) => [element, element.scrollLeft, element.scrollTop]);
 const problems = new Set();
 
 /** Checks each line of an element or a range of text. */
@@ -128,9 +151,9 @@ function check(element, lines, isControl) {
 
 /** Returns whether the area that all `shapes` share is more than `margin` pixels wide and high. */
 function overlap(shapes, margin) {
-  const boxes = shapes.map((shape) => shape.getBoundingClientRect());
+  const all = shapes.map(boxOf);
   const extent = (start, end) =>
-    Math.min(...boxes.map((box) => box[end])) - Math.max(...boxes.map((box) => box[start]));
+    Math.min(...all.map((box) => box[end])) - Math.max(...all.map((box) => box[start]));
   return extent("left", "right") > margin && extent("top", "bottom") > margin;
 }
 
@@ -173,7 +196,7 @@ for (let text = texts.nextNode(); text; text = texts.nextNode()) {
   if (!element.closest(`svg, ${POPUPS}, ${MENUS}`)) checkDrawingBelow(element, range);
 
   // An ellipsis shortens a label on purpose, and shows that it has.
-  if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
+  if (ancestors(element).some((box) => styleOf(box).textOverflow === "ellipsis")) continue;
   // Firefox measures a range of SVG text wrongly. Such text has one line, so its element will do.
   check(element, element instanceof SVGElement ? element : range, false);
 }

@@ -2,11 +2,14 @@
 
 use std::process::Command;
 
+use serde_json::Value;
+
 use crate::TaskResult;
 use crate::build::{playground, serve};
 use crate::install::browsers::Browser;
 use crate::install::tools;
 use crate::process::{cargo, command, path_with, run};
+use crate::workspace::target;
 
 /// The start of the name of the Build tab's journey, which needs the bundles from npm.
 const BUILD_JOURNEY: &str = "build_";
@@ -29,6 +32,46 @@ pub(super) fn wasm(browser: Browser) -> TaskResult<Command> {
 /// Runs the wasm-bindgen tests that are ignored because of their large counts.
 pub(super) fn slow_wasm(browser: Browser) -> TaskResult {
     run(wasm(browser)?.args(["--", "--include-ignored", "slow::"]))
+}
+
+/// Runs the random user with the seeds in `RANDOM_USER_SEEDS`, or else with the test's own.
+pub(super) fn random_user() -> TaskResult {
+    let seeds = std::env::var("RANDOM_USER_SEEDS").ok();
+    random_user_with(seeds.as_deref())
+}
+
+/// Runs the random user with `seeds`, such as `17..20`.
+pub(super) fn random_user_with(seeds: Option<&str>) -> TaskResult {
+    let mut test = wasm(Browser::Chromium)?;
+    test.args(["--", "--include-ignored", "random_user::"]);
+
+    if let Some(seeds) = seeds {
+        println!("RANDOM_USER_SEEDS={seeds}");
+        let path = target("random-user-webdriver.json");
+        std::fs::write(&path, capabilities_with_seeds(seeds)?)
+            .map_err(|error| format!("{}: {error}", path.display()))?;
+        test.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", path);
+    }
+    run(&mut test)
+}
+
+/// Returns the browser's settings with `seeds` in its user agent. A test in a browser has no
+/// environment, and a variable that the compiler reads would cost a build for each range.
+fn capabilities_with_seeds(seeds: &str) -> TaskResult<String> {
+    let bounds = seeds.split_once("..");
+    let range = bounds.and_then(|(first, end)| Some(first.parse::<u32>().ok()?..end.parse().ok()?));
+    let Some(range) = range.filter(|range| !range.is_empty()) else {
+        return Err(format!("expected seeds such as 17..20, found “{seeds}”"));
+    };
+
+    let mut capabilities: Value =
+        serde_json::from_str(include_str!("../../../../web/webdriver.json"))
+            .map_err(|error| format!("web/webdriver.json: {error}"))?;
+    capabilities["goog:chromeOptions"]["args"]
+        .as_array_mut()
+        .ok_or("web/webdriver.json has no arguments for Chrome")?
+        .push(format!("--user-agent=Chrome seeds={range:?}").into());
+    Ok(capabilities.to_string())
 }
 
 /// Runs the README's `wasm-pack` command, exactly as it is written there.
@@ -75,4 +118,19 @@ pub(super) fn on_site(browser: Browser, suite: &str) -> TaskResult {
     // One test builds a book.
     e2e.env("PATH", path_with(&[tools::mdbook()?])?);
     run(e2e.args(["test", "--suite", suite]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_range_with_seeds_reaches_the_browser() {
+        let capabilities = capabilities_with_seeds("17..20").unwrap();
+        assert!(capabilities.contains("--headless") && capabilities.contains("seeds=17..20"));
+
+        for seeds in ["17", "17..17", "20..17", "a..b", ""] {
+            assert!(capabilities_with_seeds(seeds).is_err(), "{seeds}");
+        }
+    }
 }

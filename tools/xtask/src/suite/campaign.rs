@@ -18,7 +18,7 @@ use crate::ci::{
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
 use crate::install::prerequisites::Prerequisite::ReferenceRust;
 use crate::install::prerequisites::{
-    GIT, GO, HUGO, JEKYLL, LIBRSVG, NPM, PROTOC, PYTHON, VALGRIND,
+    ARIAL, GIT, GO, HUGO, JEKYLL, LIBRSVG, NPM, PROTOC, PYTHON, VALGRIND,
 };
 use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
@@ -153,6 +153,13 @@ fn browser_steps() -> Vec<Step> {
             browser_tests::wasm_pack,
         )
         .needs(Chromium.prerequisites()),
+        Step::new(
+            "random-user",
+            "5,000 new random steps in the playground",
+            walk_daily_seeds,
+        )
+        .needs(Chromium.prerequisites())
+        .needs(&[ARIAL]),
         Step::new("firefox", "end-to-end tests in Firefox", test_in_firefox)
             .needs(Firefox.prerequisites())
             .needs(&[LIBRSVG]),
@@ -337,15 +344,28 @@ fn test_in_webkit() -> TaskResult {
 fn fuzz_daily_seeds(shard: Shard) -> TaskResult {
     const SEEDS_PER_DAY: u64 = 1_000_000;
 
-    let day = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .map_or(0, |since| since.as_secs() / (24 * 60 * 60));
+    let day = days_since_1970();
     let results = target(format!("seeds-{day}-{}.jsonl", shard.index));
     let seeds = shard.seeds(day * SEEDS_PER_DAY, SEEDS_PER_DAY);
 
     let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
     fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
     run_command(fuzz.arg("--json-lines").arg(results))
+}
+
+/// Runs the random user with seeds that depend on the date. Each seed has 50 steps.
+fn walk_daily_seeds() -> TaskResult {
+    const SEEDS_PER_DAY: u64 = 100;
+
+    let first = days_since_1970() * SEEDS_PER_DAY;
+    let seeds = format!("{first}..{}", first + SEEDS_PER_DAY);
+    browser_tests::random_user_with(Some(&seeds))
+}
+
+fn days_since_1970() -> u64 {
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |since| since.as_secs() / (24 * 60 * 60))
 }
 
 /// Tests that run longer if an environment variable says so.

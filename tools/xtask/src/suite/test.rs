@@ -6,7 +6,7 @@
 use clap::Args;
 
 use super::browser_tests::{
-    build_journey, journeys, journeys_except_build, on_site, slow_wasm, wasm,
+    build_journey, journeys, journeys_except_build, on_site, random_user, slow_wasm, wasm,
 };
 use super::steps::{self, Selection, Step};
 use crate::TaskResult;
@@ -129,6 +129,9 @@ fn full_steps() -> Vec<Step> {
             || slow_wasm(Chromium),
         )
         .needs(Chromium.prerequisites()),
+        Step::new("random-user", "random steps in the playground", random_user)
+            .needs(Chromium.prerequisites())
+            .needs(&[ARIAL]),
         Step::new("librsvg", "exported images in librsvg", || {
             ignored_tests(&["in_librsvg"])
         })
