@@ -1,4 +1,4 @@
-//! Tests the clients on the two sides of a partition, and what the history says about their writes.
+//! Tests the clients on the sides of a partition, and what the history says about their writes.
 
 use raftworks_scenario::significant::{SideWrite, WriteFate};
 use raftworks_scenario::{Run, ScenarioWorld, parse_action};
@@ -58,6 +58,58 @@ fn the_minority_write_waits_and_is_lost_after_healing() {
     act(&mut run, "crash follower");
     assert_eq!(run.world().overwritten_entries(), []);
     assert_eq!(client_buttons(run.world()).len(), 1);
+}
+
+/// Returns the sides that the buttons name, in their order.
+fn button_sides(run: &Run) -> Vec<String> {
+    let buttons = client_buttons(run.world()).into_iter();
+    buttons.filter_map(|buttons| buttons.side).collect()
+}
+
+#[test]
+fn every_side_has_buttons_and_a_client_of_its_own() {
+    for (partition, sides) in [
+        ("1 | 2 3 | 4 5", &["S1", "S2 S3", "S4 S5"][..]),
+        ("1 | 2 | 3 | 4 5", &["S1", "S4 S5", "S2", "S3"]),
+    ] {
+        for has_load in [false, true] {
+            let mut run = new_cluster(5).run;
+            act(&mut run, &format!("partition {partition}"));
+            if has_load {
+                act(&mut run, "load on");
+            }
+
+            // The last side is first to need a new client.
+            let mut senders = Vec::new();
+            for position in (0..sides.len()).rev() {
+                let sender = client_buttons(run.world())[position].client;
+                press(&mut run, position);
+                assert_eq!(button_sides(&run), sides);
+                assert_eq!(client_buttons(run.world())[position].client, sender);
+
+                let [request] = run.world().clients()[sender.0 as usize].in_flight() else {
+                    panic!("{sender:?} has not sent exactly one request in {partition}");
+                };
+                assert!(sides[position].contains(&format!("S{}", request.home().unwrap())));
+                senders.push(sender);
+            }
+            assert_eq!(senders.last(), Some(&ClientId::USER));
+        }
+    }
+}
+
+#[test]
+fn the_requests_of_very_many_sides_can_be_saved() {
+    let mut run = new_cluster(40).run;
+    let groups: Vec<String> = (1..=40).map(|id| id.to_string()).collect();
+    act(&mut run, &format!("partition {}", groups.join(" | ")));
+    for position in 0..40 {
+        press(&mut run, position);
+    }
+    for saved in run.actions() {
+        let text = saved.action.to_string();
+        parse_action(&text).expect(&text);
+    }
 }
 
 #[test]

@@ -44,6 +44,9 @@ pub fn Toolbar(ui: &UiContext) -> Html {
     let has_panel = ui.state.panel.is_some() || ui.state.selection != Selection::Nothing;
     let has_repairs = use_free_play(ui) && !has_panel;
 
+    let clients = view.clients.iter().enumerate();
+    let requests =
+        clients.map(|(position, buttons)| request_buttons(ui, position, buttons, key, value));
     let heal = tool(
         ui,
         "heal",
@@ -65,7 +68,11 @@ pub fn Toolbar(ui: &UiContext) -> Html {
                 <UndoButtons ..ui.clone() />
                 { tool(ui, "start-over", t!("player-start-over"), UiCommand::Restart { new_seed: false }) }
             } else {
-                { for view.clients.iter().map(|buttons| request_buttons(ui, buttons, key, value)) }
+                if view.clients.len() > 2 {
+                    <div class="many-sides">{ for requests }</div>
+                } else {
+                    { for requests }
+                }
                 if view.has_cut_links && !has_repairs {
                     { heal }
                 } else if view.servers > 1 {
@@ -137,19 +144,21 @@ fn tool_button(name: &'static str, label: Html, onclick: Callback<MouseEvent>) -
 }
 
 /// Renders a client's Write and Read. During a partition, they name its side instead of the value.
-fn request_buttons(ui: &UiContext, buttons: &ClientButtons, key: &str, value: &str) -> Html {
+fn request_buttons(
+    ui: &UiContext,
+    position: usize,
+    buttons: &ClientButtons,
+    key: &str,
+    value: &str,
+) -> Html {
     let [write, read] = match &buttons.side {
         Some(side) => [t!("player-write"), t!("player-read")]
             .map(|verb| html! { <>{ verb }{ " " }<small>{ with_identifiers(side) }</small></> }),
         None => [describe::write_label(key, value), describe::read_label(key)].map(Html::from),
     };
 
-    let client = buttons.client;
     let send = |request: fn(ClientButtons) -> UiCommand| {
-        ui.find_on_click(move |world| {
-            let mut all = client_buttons(world).into_iter();
-            all.find(|buttons| buttons.client == client).map(request)
-        })
+        ui.find_on_click(move |world| client_buttons(world).into_iter().nth(position).map(request))
     };
 
     let class = classes!("requests", buttons.side.is_some().then_some("is-side"));

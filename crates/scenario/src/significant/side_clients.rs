@@ -6,15 +6,19 @@ use raftworks_sim::{Action, Client, ClientId, EventKind, PendingOperation, World
 
 use super::refusal::{Refusal, refusal_in_last_event};
 use super::{RequestStage, SignificantEvent};
+use crate::syntax::MAX_CLIENTS;
 
-/// The clients on the two sides of the latest partition, and the last write of each.
+/// The clients on the sides of the latest partition, and the last write of each.
 ///
 /// They outlast the partition until the next fault, so that the fate of their writes can be read.
 #[derive(Clone, Debug, Default)]
 pub struct SideClients {
-    /// The servers on the sides of clients 0 and 1. `None` if there is no partition to show,
-    /// or if the scenario has clients of its own.
-    pub sides: Option<[Vec<ServerId>; 2]>,
+    /// The servers on each client's side, by client ID. A client without a side, such as that of
+    /// the steady load, has none. `None` if there is no partition to show, or if the scenario has
+    /// clients of its own.
+    pub sides: Option<Vec<Vec<ServerId>>>,
+    /// The server to which each client but the user's last turned during this partition.
+    homes: Vec<(ClientId, ServerId)>,
     /// The index of the event that began the partition, while it lasts.
     pub partitioned_in: Option<u64>,
     /// The last write of each client that has sent one, sorted by client.
@@ -48,6 +52,17 @@ impl SideClients {
     /// Returns the last write of `client`.
     pub fn write_of(&self, client: ClientId) -> Option<&SideWrite> {
         self.writes.iter().find(|write| write.client == client)
+    }
+
+    /// Returns the client that sends the requests on the side of `server`.
+    pub fn client_near(&self, world: &World, server: ServerId) -> Option<ClientId> {
+        let mut sides = self.sides.as_ref()?.iter();
+        let id = sides.position(|side| side.contains(&server))?;
+
+        // Clients are created in order, so the next one goes to the side that needs it first. A
+        // saved run could not name one beyond the limit.
+        let next = world.clients().len();
+        Some(ClientId(id.min(next).min(MAX_CLIENTS) as u32))
     }
 
     /// Records the latest event of `world`, and what is `significant` about it.
@@ -105,6 +120,16 @@ impl SideClients {
             }
         }
 
+        if let Action::Submit { client, .. }
+        | Action::WriteOnce { client, .. }
+        | Action::ReadOnce { client, .. } = *action
+            && client != ClientId::USER
+            && let Some(request) = world.clients()[client.0 as usize].in_flight().last()
+        {
+            let home = request.home().unwrap_or(request.target);
+            self.homes.retain(|(other, _)| *other != client);
+            self.homes.push((client, home));
+        }
         self.update_sides(world, self.anchor(world, action));
     }
 
@@ -129,8 +154,8 @@ impl SideClients {
 
         // Otherwise, keep the current side, so that a change of leader does not swap the clients.
         let keeps_side = self.partitioned_in.is_some() || !self.writes.is_empty();
-        if keeps_side && let Some([first, _]) = &self.sides {
-            return Some(first[0]);
+        if keeps_side && let Some(sides) = &self.sides {
+            return Some(sides[0][0]);
         }
         world.leader()
     }
@@ -160,6 +185,7 @@ impl SideClients {
         let has_scenario_clients = !world.settings().clients.is_empty();
         if !is_partitioned || has_scenario_clients {
             self.partitioned_in = None;
+            self.homes.clear();
             if !self.outlasts_partition(world) {
                 self.sides = None;
             }
@@ -168,14 +194,36 @@ impl SideClients {
 
         self.partitioned_in.get_or_insert(world.event().number);
 
-        // Client 0 gets the anchor's side, or else the largest. Client 1 gets the largest of the
-        // rest.
+        // Client 0 gets the anchor's side, or else the largest.
         let has_anchor = |side: &[ServerId]| anchor.is_some_and(|id| side.contains(&id));
         sort_by_rank(&mut sides, |side| {
             (u64::from(!has_anchor(side)), u64::MAX - side.len() as u64)
         });
-        sides.truncate(2);
-        self.sides = sides.try_into().ok();
+        self.sides = Some(self.by_client(world, sides));
+    }
+
+    /// Orders `sides` by their clients. The first is the user's.
+    fn by_client(&self, world: &World, mut sides: Vec<Vec<ServerId>>) -> Vec<Vec<ServerId>> {
+        let mut assigned = vec![Vec::new(); world.clients().len()];
+        assigned[0] = sides.remove(0);
+
+        // A client that has sent a request stays on that side.
+        for (client, home) in &self.homes {
+            if let Some(position) = sides.iter().position(|side| side.contains(home)) {
+                assigned[client.0 as usize] = sides.remove(position);
+            }
+        }
+
+        // The other sides get the free clients, and then those that are yet to be created.
+        for side in sides {
+            let is_free =
+                |&id: &usize| assigned[id].is_empty() && !world.clients()[id].is_generated();
+            match (0..world.clients().len()).find(is_free) {
+                Some(id) => assigned[id] = side,
+                None => assigned.push(side),
+            }
+        }
+        assigned
     }
 
     fn outlasts_partition(&self, world: &World) -> bool {

@@ -78,7 +78,7 @@ const MAX_WRITTEN_BYTES: usize = 64 * 1024;
 /// Maximum number of steps other than saved actions.
 const MAX_STEPS: usize = 2_000;
 const MAX_EXPECTATIONS: usize = 200;
-const MAX_CLIENTS: usize = 32;
+pub(crate) const MAX_CLIENTS: usize = 32;
 const MAX_ERRORS: usize = 100;
 
 type Parsed<T> = Result<T, ParseError>;

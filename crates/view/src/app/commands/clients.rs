@@ -6,6 +6,7 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Client, ClientId, CommandKind, Invocation, ReadMode, Recipient, Selector, ServerId,
+    sort_by_rank,
 };
 
 use super::UiCommand;
@@ -15,8 +16,6 @@ use crate::{i18n, t};
 const MAX_NAMED_SERVERS: usize = 3;
 /// Number of a client's latest requests whose values a new write avoids.
 const REMEMBERED_REQUESTS: u64 = 32;
-/// The client on the side of a partition where [`ClientId::USER`] is not.
-const OTHER_SIDE_CLIENT: ClientId = ClientId(1);
 
 /// The buttons of a client that the user operates.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -41,11 +40,22 @@ pub fn client_buttons(world: &ScenarioWorld) -> Vec<ClientButtons> {
     };
     match sides(world) {
         None => vec![buttons(Recipient::Leader, None)],
-        Some(sides) => sides
+        Some(sides) => in_button_order(sides)
             .iter()
             .map(|side| buttons(Recipient::LeaderNear(side[0].into()), Some(side_name(side))))
             .collect(),
     }
+}
+
+/// Orders the clients' `sides` so that a press moves no button: the user's, and then by size.
+fn in_button_order(sides: &[Vec<ServerId>]) -> Vec<&[ServerId]> {
+    let mut others: Vec<&[ServerId]> = sides[1..].iter().map(Vec::as_slice).collect();
+    others.retain(|side| !side.is_empty());
+    sort_by_rank(&mut others, |side| {
+        (u64::MAX - side.len() as u64, side[0].0)
+    });
+    others.insert(0, &sides[0]);
+    others
 }
 
 fn side_name(side: &[ServerId]) -> String {
@@ -149,7 +159,7 @@ pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
         return None;
     }
 
-    let [own_side, _] = sides(world)?;
+    let own_side = &sides(world)?[0];
     let user = &world.clients()[0];
     let request = user.blocking_operation()?;
 
@@ -185,8 +195,8 @@ fn after_abandoning(world: &ScenarioWorld, client: ClientId, request: Action) ->
     actions
 }
 
-/// Returns the servers on the sides of clients 0 and 1, while the network is partitioned.
-fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
+/// Returns the servers on each client's side, while the network is partitioned.
+fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>]> {
     let sides = world.side_clients()?.sides.as_ref()?;
     // With an external implementation, the buttons use only the user's client.
     if world.is_live_external() || world.sides().len() < 2 {
@@ -197,12 +207,14 @@ fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
 
 /// Returns the client on the side of `recipient`.
 fn sender(world: &ScenarioWorld, recipient: &Recipient) -> ClientId {
-    match (sides(world), named_server(recipient)) {
-        (Some([_, second]), Some(Selector::Server(server))) if second.contains(server) => {
-            OTHER_SIDE_CLIENT
-        }
-        _ => ClientId::USER,
+    if sides(world).is_some()
+        && let Some(clients) = world.side_clients()
+        && let Some(Selector::Server(server)) = named_server(recipient)
+        && let Some(client) = clients.client_near(world, *server)
+    {
+        return client;
     }
+    ClientId::USER
 }
 
 fn named_server(recipient: &Recipient) -> Option<&Selector> {
