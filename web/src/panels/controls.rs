@@ -3,7 +3,7 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::commands::{UiCommand, selection_buttons};
 use raftworks_view::app::state::{Dialog, UiChange};
-use raftworks_view::controls::{Button, Picker, Prominence, pickers, refusal};
+use raftworks_view::controls::{Button, Picker, Prominence, pickers, refusal, refusal_sentence};
 use raftworks_view::explain::health_check::health_note;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -22,7 +22,9 @@ pub(super) struct ButtonView {
 
 impl ButtonView {
     pub(super) fn new(world: &ScenarioWorld, button: Button) -> ButtonView {
-        let refusal = refusal(world, &button.actions).map(|reason| reason.to_string());
+        let refusal = refusal(world, &button.actions)
+            .as_ref()
+            .map(refusal_sentence);
         let health_note = match refusal {
             Some(_) => None,
             None => health_note(world, &button.actions),

@@ -42,6 +42,8 @@ label-cut = will be dropped: the link is cut
 label-corrupt = corrupted in flight
 label-link-full = will be dropped: the link is full
 label-link-refused = This link cannot be opened: { $error }. The current run is unchanged.
+label-action-refused = This has no effect now: { $reason }.
+    .no-leader = This has no effect now: there is no leader.
 label-embed-refused = This player cannot start: { $error }.
 
 ## Labels in the cluster view; keep them to a word or two

@@ -31,11 +31,20 @@ pub use repair::{Repair, repairs};
 pub(crate) use target::{is_cut, is_isolated};
 pub use typed_line::{LineError, example_line, parse_line};
 
+use crate::setup::concerns_setup_write;
+use crate::t;
+
 /// Returns why `actions` would all be skipped now, or `None` if one of them may have an effect.
 ///
 /// Where possible, it tries them on a copy of the cluster, so that no control repeats the
 /// simulator's preconditions.
 pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> {
+    if let [action] = actions
+        && concerns_setup_write(world, action)
+    {
+        return Some(SkipReason::NotPossible(FailedPrecondition::NoRequest));
+    }
+
     // An external node cannot be copied. A trial would run it, and replay it from its start.
     if world.is_live_external() {
         return evident_refusal(world, actions.last()?);
@@ -55,6 +64,14 @@ pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> 
         }
     }
     reason
+}
+
+/// Words a refusal as a sentence. Its `Display` text is only a clause, for a scenario's author.
+pub fn refusal_sentence(reason: &SkipReason) -> String {
+    match reason {
+        SkipReason::NoMatch(Selector::Leader) => t!("label-action-refused.no-leader").to_owned(),
+        _ => t!("label-action-refused", reason = reason.to_string()),
+    }
 }
 
 /// Returns a reason for skipping `action` that is known without trying it.

@@ -13,6 +13,7 @@ use super::picker::{ChoiceRow, PickerRow};
 use super::target::Target;
 use super::values;
 use crate::panels::members::MemberRole::{Learner, NonMember, Voter};
+use crate::setup::is_setup_write;
 use crate::{command_name, describe, t};
 
 macro_rules! button {
@@ -136,7 +137,12 @@ pub(super) const CLIENT_BUTTONS: &[ButtonRow] = &[
 ];
 
 fn resend_label(target: Target<'_>) -> Option<String> {
-    let request = describe::request(target.world.clients().first()?.request_to_resend()?);
+    let user = target.world.clients().first()?;
+    let request = user.request_to_resend()?;
+    if is_setup_write(target.world.scenario(), user, request.sequence()) {
+        return None;
+    }
+    let request = describe::request(request);
     Some(t!("command-send-again.named", request))
 }
 

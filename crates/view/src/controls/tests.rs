@@ -313,3 +313,40 @@ fn every_example_has_an_effect() {
         perform(&mut run, &parse_line(&line, &Scenario::default()).unwrap());
     }
 }
+
+#[test]
+fn the_users_client_offers_nothing_for_the_writes_that_prepare_a_cluster() {
+    let offered = |run: &Run| -> Vec<String> {
+        let all = buttons(run.world(), Selection::Client(0)).into_iter();
+        all.filter(|button| refusal(run.world(), &button.actions).is_none())
+            .map(|button| button.label)
+            .collect()
+    };
+
+    let mut run = crate::run_of(&crate::app::sandbox::new_cluster_text(5), 0);
+    while run.next_event_by(Time(600_000)).is_some() {
+        assert_eq!(offered(&run), [""; 0], "at {:?}", run.world().now());
+    }
+    let resend = buttons(run.world(), Selection::Client(0)).pop().unwrap();
+    assert_eq!(resend.label, "Resend request");
+
+    let write = parse_line("submit write x=4", run.scenario()).unwrap();
+    perform(&mut run, &write);
+    run.seek_time(Time(1_000_000));
+    assert_eq!(offered(&run), ["Resend write x = 4"]);
+}
+
+#[test]
+fn a_refusal_is_a_sentence_without_advice_for_a_script() {
+    let run = cluster("at 990ms crash 1");
+    for (line, reason) in [
+        ("pause 1", "S1 is down"),
+        ("crash leader", "there is no leader"),
+    ] {
+        let actions = parse_line(line, run.scenario()).unwrap();
+        assert_eq!(
+            refusal_sentence(&refusal(run.world(), &actions).unwrap()),
+            format!("This has no effect now: {reason}.")
+        );
+    }
+}
