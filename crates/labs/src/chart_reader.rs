@@ -121,6 +121,21 @@ pub(crate) fn marked_median(chart: &Chart) -> f64 {
     plotted_medians(chart)[index]
 }
 
+/// Returns the baseline of each text that starts with `start`, and of each other text and dot.
+pub(crate) fn rows_of(chart: &Chart, start: &str) -> (Vec<f64>, Vec<f64>) {
+    let (mut found, mut others) = (Vec::new(), Vec::new());
+    for text in elements(&chart.drawing, "text") {
+        if content(text).starts_with(start) {
+            found.push(attribute(text, "y"));
+        } else {
+            others.push(attribute(text, "y"));
+        }
+    }
+    let dots = elements(&chart.drawing, "circle");
+    others.extend(dots.iter().map(|dot| attribute(dot, "cy")));
+    (found, others)
+}
+
 /// Returns the SVG elements whose markup starts with `start`, such as `line class="grid"`.
 fn elements<'a>(drawing: &'a str, start: &str) -> Vec<&'a str> {
     drawing

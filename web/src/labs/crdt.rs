@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use raftworks_labs::crdt::CrdtParameters;
 use raftworks_labs::crdt::comparison::{APPS, CrdtComparison, compare};
-use raftworks_labs::crdt::view::{ComparisonRow, answer, app_texts, comparison, rows, view};
+use raftworks_labs::crdt::view::{
+    ComparisonRow, answer, app_texts, comparison, counts_note, rows, view,
+};
 use raftworks_labs::{LabParameters, t};
 use raftworks_scenario::{Run, RunAction, Scenario};
 use raftworks_sim::Time;
@@ -19,7 +21,7 @@ use yew::prelude::*;
 use super::crdt_player::{ComparisonChart, CrdtPlayer};
 use super::menu::menu;
 use super::page::{LabPage, library_note};
-use crate::components::caption::{CaptionPane, headline};
+use crate::components::caption::{CaptionPane, headline, prose};
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
 use crate::player::UpdateRate;
@@ -60,12 +62,15 @@ fn CrdtLab(ui: &UiContext) -> Html {
             book_page="book/crdts.html"
         >
             <div data-part="answer" data-announce={join_sentences(&[&result, lesson])}>
-                <h2 class="lab-result">{ &result }</h2>
+                <h2 class="lab-result">{ prose(&result) }</h2>
                 <p>{ lesson }</p>
             </div>
             <CrdtPlayer {key} {parameters} comparison={Rc::clone(comparison)} />
             <p class="lab-method">{ t!("crdt-the-difference") }</p>
             { table(&rows(comparison)) }
+            if let Some(note) = counts_note(comparison) {
+                <p class="lab-method">{ note }</p>
+            }
             { library_note() }
         </LabPage>
     }

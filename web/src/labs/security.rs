@@ -10,6 +10,7 @@ use yew::prelude::*;
 use super::menu::menu;
 use super::page::{ExploreButton, LabPage, library_note};
 use crate::components::UiContext;
+use crate::components::caption::prose;
 
 /// Renders the Security lab.
 pub(super) fn render(ui: &UiContext) -> Html {
@@ -33,7 +34,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
             book_page="book/threats.html"
         >
             <div class="attack-result" data-part="answer" data-announce={join_sentences(&[&shown.headline, shown.reason])}>
-                <h2 class="lab-result">{ &shown.headline }</h2>
+                <h2 class="lab-result">{ prose(&shown.headline) }</h2>
                 <p>{ shown.reason }</p>
             </div>
             <table class="lab-table attacks">

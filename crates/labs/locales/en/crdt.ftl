@@ -52,6 +52,7 @@ crdt-requests = Requests
 crdt-requests-before = Requests before the partition
 crdt-requests-elsewhere = Requests at other servers during the partition
 crdt-requests-after = Requests after the partition
+crdt-counts-differ = The picture goes on counting each side’s requests after the partition has healed. The table lists those in a row of their own.
 crdt-side-responses = { $servers }: { $summary }
 crdt-side-requests = Requests at { $servers } during the partition
 crdt-side-latency = Their maximum latency

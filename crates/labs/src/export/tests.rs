@@ -7,7 +7,7 @@ use raftworks_scenario::Run;
 use raftworks_sim::Time;
 
 use super::LabChart;
-use crate::chart_reader::{SIZE, curves, plotted_lines};
+use crate::chart_reader::{SIZE, curves, plotted_lines, rows_of};
 use crate::crdt::CrdtParameters;
 use crate::crdt::comparison::{APPS, CrdtComparison, compare};
 use crate::crdt::view::{lab_chart, view};
@@ -114,6 +114,20 @@ fn assert_states(chart: &LabChart, expected: &[&str]) {
     let text = slide_text(chart);
     for part in expected {
         assert!(text.contains(part), "{part} is not in {text}");
+    }
+}
+
+#[test]
+fn the_rows_of_a_distribution_agree_with_its_percentile_columns() {
+    let csv = Csv::of(&answer(&failover::form(), "", 200).chart.unwrap());
+    let [times_ms, percents] = FAILOVER_AXES.map(|heading| csv.column(heading));
+    for (percent, heading) in [(50.0, "p50 (ms)"), (90.0, "p90 (ms)"), (99.0, "p99 (ms)")] {
+        let row = percents.iter().position(|row| (row - percent).abs() < 0.01);
+        let row = row.expect(heading);
+        assert_eq!(
+            times_ms[row].to_string(),
+            csv.column(heading)[row].to_string()
+        );
     }
 }
 
@@ -249,6 +263,22 @@ fn assert_latencies(answer: &Answer) -> Csv {
         assert_eq!(saved, shown, "{heading}");
     }
     csv
+}
+
+#[test]
+fn the_label_of_the_users_load_shares_its_row_with_nothing() {
+    for query in ["round-trip=40ms&load=300", "round-trip=40ms&load=3000"] {
+        let chart = answer(&performance::form(), query, 1).chart.unwrap();
+        for size in [SIZE, (340.0, 300.0)] {
+            let (labels, others) = rows_of(&chart.draw(size), "your load");
+            assert_eq!(labels.len(), 1, "{query}");
+            let is_clear = |y: &f64| (y - labels[0]).abs() >= 14.0;
+            assert!(
+                others.iter().all(is_clear),
+                "{query}: {labels:?} in {others:?}"
+            );
+        }
+    }
 }
 
 #[test]

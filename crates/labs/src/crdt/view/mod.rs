@@ -17,7 +17,7 @@ pub use export::lab_chart;
 use raftworks_scenario::Run;
 use raftworks_sim::{ServerId, Time};
 pub use timeline::{SliderMarks, time_of_difference};
-pub use verdicts::{ComparisonRow, answer, rows};
+pub use verdicts::{ComparisonRow, answer, counts_note, rows};
 
 use crate::crdt::comparison::{CrdtComparison, ExampleApp, RequestCounts, compare};
 use crate::t;

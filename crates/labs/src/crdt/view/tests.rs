@@ -78,6 +78,29 @@ fn each_caption_agrees_with_the_drawing_while_it_is_shown() {
 }
 
 #[test]
+fn a_note_explains_the_pictures_counts_exactly_if_they_differ_from_the_tables() {
+    let leading_number = |text: &str| text.split(' ').next().unwrap().to_owned();
+    let mut notes = Vec::new();
+    for app in [ExampleApp::Bank, ExampleApp::Likes] {
+        let comparison = run_builtin(app);
+        let end = view(&comparison, comparison.until);
+        let labels = end.systems[CRDTS].responses.iter().flatten();
+        let drawn = labels.map(|label| leading_number(&label.text));
+
+        let mut sides = rows(&comparison);
+        sides.retain(|row| row.name.starts_with("Requests at S"));
+        let listed = sides
+            .iter()
+            .map(|row| leading_number(&row.cells[CRDTS].text));
+
+        let has_note = counts_note(&comparison).is_some();
+        assert_eq!(has_note, drawn.ne(listed), "{app:?}");
+        notes.push(has_note);
+    }
+    assert_eq!(notes, [false, true]);
+}
+
+#[test]
 fn drawing_shows_all_servers_of_both_systems() {
     let comparison = run_builtin(ExampleApp::Bank);
     let view = at(&comparison, 4_500);

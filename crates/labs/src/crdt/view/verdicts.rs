@@ -68,6 +68,17 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     rows
 }
 
+/// Returns the reason why the picture's final counts exceed those of the sides' rows, if they do.
+pub fn counts_note(comparison: &CrdtComparison) -> Option<&'static str> {
+    let partition = comparison.partition.as_ref()?;
+    let healed = partition.until?;
+    let on_a_side = partition.sides.concat();
+    let mut requests = comparison.histories[RAFT].requests.iter();
+    requests
+        .any(|request| request.sent_at >= healed && on_a_side.contains(&request.server))
+        .then_some(t!("crdt-counts-differ"))
+}
+
 /// Returns rows that count each request exactly once, so that they explain the final value.
 fn request_rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     let Some(partition) = &comparison.partition else {

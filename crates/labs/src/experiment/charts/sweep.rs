@@ -102,7 +102,11 @@ pub fn sweep_chart(
     unit: AxisUnit,
     size: ChartSize,
 ) -> Chart {
-    let plot = SweepPlot::new(points, unit, size);
+    let mark = mark.filter(|&(position, _)| is_among(points, position));
+    let mut plot = SweepPlot::new(points, unit, size);
+    if mark.is_some() {
+        plot.bottom -= LINE_HEIGHT;
+    }
     let titles = AxisTitles {
         x: x_title,
         y: plot.scale.title(quantity),
@@ -118,6 +122,13 @@ pub fn sweep_chart(
         plot.draw_mark(&mut drawing, position, &label);
     }
     Chart::new(&titles.name(), drawing, size)
+}
+
+fn is_among(points: &[SweepPoint], position: f64) -> bool {
+    let (Some(first), Some(last)) = (points.first(), points.last()) else {
+        return false;
+    };
+    (first.x..=last.x).contains(&position)
 }
 
 struct SweepLine {
@@ -284,32 +295,19 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
+    /// Draws a vertical line. Its label has a row of its own below the ticks, because the curves
+    /// can pass through any part of the plot.
     fn draw_mark(&self, drawing: &mut Drawing, position: f64, label: &str) {
-        let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
-            return;
-        };
-        if !(first.x..=last.x).contains(&position) {
-            return;
-        }
-
         let x = self.x_at(position);
         let [top, bottom] = [self.top, self.bottom].map(|y| Point { x, y });
         drawing.line("guide", top, bottom);
 
-        // Latency rises with the load, so the room is to the left, unless the axis is in the way.
-        let fits_left = x - text_width(label, LABEL_FONT) - MARK_GAP > self.left;
-        let (anchor, dx) = if fits_left {
-            (Anchor::End, -MARK_GAP)
-        } else {
-            (Anchor::Start, MARK_GAP)
+        let half_width = text_width(label, LABEL_FONT) / 2.0;
+        let at = Point {
+            x: x.min(self.right + RIGHT_MARGIN - MARK_GAP - half_width),
+            y: self.bottom + TICK_LABEL_OFFSET + LINE_HEIGHT,
         };
-        drawing.text(
-            "name is-yours",
-            top.offset(dx, LABEL_FONT),
-            LABEL_FONT,
-            anchor,
-            label,
-        );
+        drawing.text("name is-yours", at, LABEL_FONT, Anchor::Middle, label);
     }
 
     fn draw_confidence_band(&self, drawing: &mut Drawing) {

@@ -131,15 +131,18 @@ pub fn cdf_chart(
 }
 
 /// Returns the points through which a sample's curve is drawn, each as a value and a cumulative
-/// fraction.
+/// fraction. Each value is the [quantile](Sample::quantile) of its fraction.
 pub(crate) fn cdf_points(sample: &Sample) -> impl Iterator<Item = (f64, f64)> {
     let values = sample.values();
     let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
-    values
-        .iter()
-        .enumerate()
+    (0..values.len())
         .step_by(step)
-        .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
+        .map(|count| {
+            (
+                values[count.saturating_sub(1)],
+                count as f64 / values.len() as f64,
+            )
+        })
         .chain(values.last().map(|&last| (last, 1.0)))
         .take_while(|(value, _)| value.is_finite())
         .take_while(|&(_, fraction)| !sample.withholds(Statistic::Quantile(fraction)))
