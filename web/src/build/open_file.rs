@@ -109,6 +109,7 @@ async fn read(file: &File) -> Result<String, String> {
         Ok(text) => code_in(&file.name(), &text).map_err(str::to_owned),
         Err(ReadError::TooLarge) => Err(t!("file-refused.too-large").to_owned()),
         Err(ReadError::Unreadable) => Err(t!("file-refused.unreadable").to_owned()),
+        Err(ReadError::Binary) => Err(t!("file-refused.binary").to_owned()),
         Err(ReadError::Undecodable { line }) => Err(t!("file-refused.not-text", line)),
     }
 }

@@ -92,7 +92,9 @@ pub(super) async fn read(file: &web_sys::File) -> Result<String, String> {
     let text = match platform::read_text(file, Recording::MAX_BYTES).await {
         Ok(text) => text,
         Err(ReadError::TooLarge) => return Err(too_large(&name)),
-        Err(ReadError::Unreadable) => return Err(t!("editor-file-unreadable").to_owned()),
+        Err(ReadError::Unreadable | ReadError::Binary) => {
+            return Err(t!("editor-file-unreadable").to_owned());
+        }
         Err(ReadError::Undecodable { line }) => return Err(t!("editor-file-encoding", line, name)),
     };
 

@@ -47,8 +47,10 @@ pub fn save_blob(name: &str, blob: &Blob) {
 pub enum ReadError {
     /// The file exceeds the size limit.
     TooLarge,
-    /// The browser could not read the file, which may be a folder, or the file is binary.
+    /// The browser could not read the file, which may be a folder.
     Unreadable,
+    /// The file is not text, like a picture or an archive.
+    Binary,
     /// The file is in another encoding.
     Undecodable {
         /// The first line with such bytes, starting at 1.
@@ -71,7 +73,7 @@ pub async fn read_text(file: &Blob, max_bytes: usize) -> Result<String, ReadErro
     {
         // Saving a picture or an archive as UTF-8 would not help.
         if text.contains('\0') {
-            return Err(ReadError::Unreadable);
+            return Err(ReadError::Binary);
         }
         let line = before.split('\n').count();
         return Err(ReadError::Undecodable { line });

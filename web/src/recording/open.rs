@@ -93,6 +93,7 @@ fn read_error_text(error: &ReadError) -> String {
     match *error {
         ReadError::TooLarge => error_text(&RecordingError::TooLarge),
         ReadError::Unreadable => t!("recording-error-read").to_owned(),
+        ReadError::Binary => t!("recording-error-binary").to_owned(),
         ReadError::Undecodable { line } => t!("recording-error-encoding", line),
     }
 }

@@ -41,6 +41,7 @@ file-same = { $name } has the same code as the editor.
 file-refused = { $name } cannot be opened: { $reason }. Your code is unchanged.
     .too-large = it is larger than 1 MB
     .unreadable = the browser could not read it
+    .binary = it is not a text file
     .not-text = line { $line } is not UTF-8 text
     .scenario = it is a scenario, not JavaScript
     .recording = it is a recording, not JavaScript

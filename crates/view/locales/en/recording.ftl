@@ -54,6 +54,7 @@ recording-error-syntax = The recording is invalid at line { $line }, column { $c
 recording-error-scenario = The scenario in the recording is invalid: { $error }
 recording-error-simulator = The recording was made with Raftworks { $version }, and plays differently in this version.
 recording-error-damaged = The playback differs from the recorded run. The file may be damaged.
+recording-error-binary = This is not a text file, so it is no recording.
 recording-error-read = The recording could not be loaded.
 recording-not-in-link = A link cannot contain a recording. Open the recording's file to watch it.
 recording-share-file = A link cannot contain a recording. To share this run, send its file, which can be dropped on the playground.

@@ -379,6 +379,9 @@ fn encodings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let latin_1 = json!(b"let a;\r\n// \xa75.2\r\n");
     drop_contents(browser, "document.body", "old.js", &latin_1)?;
     expect_on_page(browser, "old.js cannot be opened: line 2 is not UTF-8 text")?;
+    let picture = json!(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR");
+    drop_contents(browser, "document.body", "shot.js", &picture)?;
+    expect_on_page(browser, "shot.js cannot be opened: it is not a text file")?;
     check_eq("the code", saved_code(browser)?, own)?;
 
     let units = "\u{feff}let a;\r\n// §5.2\r\n".encode_utf16();
