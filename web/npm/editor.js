@@ -96,14 +96,14 @@ class Editor {
     this.#setText(props.text);
 
     const changed = (key) => JSON.stringify(props[key]) !== JSON.stringify(previous[key]);
-    if (isOtherFile || props.tested !== previous.tested || changed("mark") || changed("error")) {
+    const isOtherMark = isOtherFile || props.tested !== previous.tested || changed("mark");
+    if (isOtherMark || changed("error")) {
       this.#view.dispatch({ effects: setMarks.of(props) });
     }
 
     // Playback must not scroll the text away from someone who is typing.
     const followsMark = props.mark && (props.mark.isFailure || !this.#view.hasFocus);
-    if (followsMark && (isOtherFile || changed("mark")))
-      this.#pendingReveal = () => this.#showMark();
+    if (followsMark && isOtherMark) this.#pendingReveal = () => this.#showMark();
     if (props.error && changed("error")) this.#pendingReveal = () => this.#showError();
     if (props.jump && previous.text !== undefined && changed("jump")) {
       const [name] = props.jump;
@@ -190,6 +190,9 @@ class Editor {
     const view = this.#view;
     const lines = markedLines(view.state);
     if (!lines) return;
+
+    // Most of the marked lines are short, so a wide line must not leave them scrolled away.
+    view.scrollDOM.scrollLeft = 0;
 
     const { top, bottom } = view.scrollDOM.getBoundingClientRect();
     const [first, last] = [lines.first, lines.last].map((line) => view.lineBlockAt(line.from));

@@ -227,6 +227,18 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_back = format!("return {EDITOR}.querySelector('.cm-scroller').scrollTop > 0");
     browser.wait("the current step to scroll back to its mark", &is_back)?;
 
+    // A wide line leaves the editor scrolled sideways, while the mark is at the right height.
+    let scroller = format!("{EDITOR}.querySelector('.cm-scroller')");
+    let scroll_right = format!(
+        "{scroller}.querySelector('.cm-content').style.minWidth = '3000px';
+        {scroller}.scrollLeft = 350;
+        return {scroller}.scrollLeft > 0;"
+    );
+    browser.wait("the editor to scroll sideways", &scroll_right)?;
+    browser.click(".decisive button")?;
+    let is_readable = format!("return {scroller}.scrollLeft === 0");
+    browser.wait("the start of the marked lines", &is_readable)?;
+
     // Neither a fault nor a restart is possible.
     browser.press(&["1", "c", "r", "v", "Left"])?;
     let before = failure["event"].as_u64().unwrap_or_default() - 1;
