@@ -71,8 +71,15 @@ function connectSearch(box) {
     else list.querySelector("a")?.click();
   });
 
-  // Back restores the field's text, but not the results.
-  addEventListener("pageshow", () => field.value && update());
+  // Back restores neither the results nor a field without autocompletion. The query is not stored
+  // at each key, because Safari limits how often the history may change.
+  const remember = () => history.replaceState({ query: field.value }, "");
+  field.addEventListener("change", remember);
+  list.addEventListener("click", remember);
+  addEventListener("pageshow", () => {
+    field.value ||= history.state?.query ?? "";
+    if (field.value) update();
+  });
 }
 
 function load(key) {

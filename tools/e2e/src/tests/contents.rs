@@ -10,6 +10,7 @@ use crate::server::{SUB_FOLDER, TestServer};
 pub(super) const TESTS: &[BrowserTest] = &[
     test("contents_search_ranks_the_best_first", START, ranking),
     test("contents_and_playground_link_each_other", START, round_trip),
+    test("contents_search_is_kept_for_back", START, back_to_search),
     test("contents_continue_the_course_at_its_step", START, resume),
     test(
         "explore_keeps_its_run_across_the_sites_pages",
@@ -82,6 +83,27 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(&["Enter"])?;
     let is_open = "return document.title.includes('lastApplied')";
     browser.wait("the answer", is_open).map(drop)
+}
+
+fn back_to_search(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.navigate(&server.url("questions/"))?;
+    browser.click(".search input")?;
+    browser.type_text("odd")?;
+    browser.press(&["Enter"])?;
+    browser.wait("the answer", "return document.title.includes('odd')")?;
+
+    let has_results = r"
+        return (
+            document.querySelector('.search input')?.value === 'odd' &&
+            !!document.querySelector('.results a')
+        );";
+    browser.run("history.back()")?;
+    browser.wait("the search after Back", has_results)?;
+
+    // The browser may have kept the whole page, but a reload keeps only its history entry.
+    browser.run("window.isOld = true; location.reload()")?;
+    browser.wait("the reload", "return !window.isOld")?;
+    browser.wait("the search after it", has_results).map(drop)
 }
 
 fn resume(browser: &Browser<'_>, server: &TestServer) -> TestResult {
