@@ -88,6 +88,8 @@ bitflags! {
         /// A server refused a vote or a PreVote. [`EventFlags::REFUSED`] is ambiguous for a vote
         /// request, because a leader that grants its vote also refuses its pending reads.
         const VOTE_REFUSED = 1 << 13;
+        /// The message is [from an attacker](MessageId::is_injected).
+        const INJECTED = 1 << 14;
     }
 }
 
@@ -276,6 +278,7 @@ fn summarize_id(summary: &mut EventSummary, world: &ScenarioWorld, id: MessageId
     summary.lane = lane_of(world, id.to);
     summary.sender_lane = lane_of(world, id.from);
     summary.message = id.kind as u8;
+    summary.flags.set(EventFlags::INJECTED, id.is_injected());
 }
 
 fn summarize_action(

@@ -1,7 +1,7 @@
 //! The list of a run's significant events, which the playground shows as its history.
 
 use raftworks_sim::chunked_vec::ChunkedVec;
-use raftworks_sim::{Event, Time};
+use raftworks_sim::{Event, Tampering, Time};
 
 use super::SignificantEvent;
 
@@ -27,6 +27,8 @@ pub struct JournalLine {
     pub number: u64,
     /// Time of the simulator's event.
     pub time: Time,
+    /// The attack on the message that the simulator's event handled, if any.
+    pub tampering: Option<Tampering>,
     /// Number of occurrences until the next fault, repair or new leader.
     pub count: u32,
 }
@@ -58,7 +60,7 @@ impl Journal {
     pub(crate) fn record(&mut self, newest: &Event, significant: &[SignificantEvent]) {
         let number = newest.number;
         for event in significant {
-            if let Some(line) = self.line_repeated_by(event)
+            if let Some(line) = self.line_repeated_by(event, newest.tampering)
                 && let Some(first) = self.lines.get_mut(line)
             {
                 first.count += 1;
@@ -68,6 +70,7 @@ impl Journal {
                     event: event.clone(),
                     number,
                     time: newest.time,
+                    tampering: newest.tampering,
                     count: 1,
                 });
             }
@@ -89,15 +92,19 @@ impl Journal {
         self.lines.truncate(self.lines_before(moment));
     }
 
-    fn line_repeated_by(&self, event: &SignificantEvent) -> Option<usize> {
+    fn line_repeated_by(
+        &self,
+        event: &SignificantEvent,
+        tampering: Option<Tampering>,
+    ) -> Option<usize> {
         for index in (0..self.lines.len()).rev().take(FOLD_WINDOW) {
-            let earlier = &self.lines.get(index)?.event;
-            if earlier == event {
+            let earlier = self.lines.get(index)?;
+            if earlier.event == *event && earlier.tampering == tampering {
                 return Some(index);
             }
             // Counting a repetition across a turning point, such as a crash, would list an effect
             // before its cause.
-            if earlier.is_turning_point() || event.is_turning_point() {
+            if earlier.event.is_turning_point() || event.is_turning_point() {
                 break;
             }
         }

@@ -12,7 +12,7 @@ use raftworks_core::{Note, ProposeRefusal, ReadRefusal, ServerId, Time, WriteId}
 
 use crate::action::{Action, Author, SkipReason};
 use crate::kv::{ClientId, CommandResult, ResponseBody};
-use crate::message::{DeliveryOutcome, MessageId, Packet};
+use crate::message::{DeliveryOutcome, MessageId, Packet, Tampering};
 
 pub use abort::AbortReason;
 pub(crate) use abort::MAX_EVENTS_AT_ONE_INSTANT;
@@ -29,6 +29,8 @@ pub struct Event {
     /// The index of the event that sent the message or issued the disk write that this event
     /// handles.
     pub cause: Option<u64>,
+    /// The attack that produced or modified the message that this event delivers, loses or drops.
+    pub tampering: Option<Tampering>,
     /// The decisions that servers made during the event, in order.
     pub notes: Vec<(ServerId, Note)>,
     /// The messages sent during the event.
@@ -62,6 +64,7 @@ impl Event {
             time: Time(0),
             kind: EventKind::Narrated,
             cause: None,
+            tampering: None,
             notes: Vec::new(),
             sent: Vec::new(),
             effects: Vec::new(),

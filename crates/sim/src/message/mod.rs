@@ -108,6 +108,15 @@ pub struct MessageId {
 }
 
 impl MessageId {
+    /// The first sequence number for injected messages. A separate range keeps the IDs of genuine
+    /// messages stable.
+    pub(crate) const FIRST_INJECTED_NUMBER: u32 = 1_000_001;
+
+    /// Returns whether an attacker has put the message on its link, in the name of its sender.
+    pub fn is_injected(self) -> bool {
+        self.number >= MessageId::FIRST_INJECTED_NUMBER
+    }
+
     /// Returns the sender and the receiver, if both are servers.
     pub fn servers(self) -> Option<(ServerId, ServerId)> {
         match (self.from, self.to) {

@@ -351,9 +351,11 @@ impl Network {
             id,
             packet,
             sent_in,
+            tampering,
             ..
         } = self.queue.remove(slot)?;
         cx.event.cause = Some(sent_in);
+        cx.event.tampering = tampering;
         self.link_mut(id.from, id.to).in_flight -= 1;
         Some((id, packet))
     }

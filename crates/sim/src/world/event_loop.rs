@@ -251,6 +251,7 @@ impl World {
         let event = &mut self.cx.event;
         event.number = self.cx.events;
         event.cause = None;
+        event.tampering = None;
         event.time = self.cx.now;
         event.notes.clear();
         event.sent.clear();

@@ -18,10 +18,6 @@ use crate::net::security::forgery::CapturedMessage;
 use crate::net::{Network, link};
 use crate::settings::Protection;
 
-/// The first sequence number for injected messages. A separate range keeps the IDs of genuine
-/// messages stable.
-const FIRST_INJECTED_NUMBER: u32 = 1_000_001;
-
 /// The sender and receiver of a directed link between servers.
 type ServerPair = (ServerId, ServerId);
 
@@ -203,7 +199,7 @@ impl Network {
             return false;
         };
 
-        let number = FIRST_INJECTED_NUMBER + security.injected;
+        let number = MessageId::FIRST_INJECTED_NUMBER + security.injected;
         security.injected += 1;
         let from = Address::Server(message.from);
         let to = Address::Server(message.to);
