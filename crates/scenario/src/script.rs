@@ -81,7 +81,9 @@ pub struct Script {
     pub(crate) scheduler: StepScheduler,
     caption: Option<Caption>,
     /// The number of captions shown so far. It outlasts `caption`, which a `take-over` clears.
-    caption_count: u32,
+    pub(crate) caption_count: u32,
+    /// The number of the user's first action that no step has invited.
+    pub(crate) departure: Option<u64>,
     /// The time and the number of the event that showed the latest caption.
     pub(crate) caption_event: Option<(Time, u64)>,
     /// The parts of the cluster view that are drawn now.
@@ -106,6 +108,7 @@ impl Script {
             scheduler: StepScheduler::new(scenario),
             caption: None,
             caption_count: 0,
+            departure: None,
             caption_event: None,
             last_step: None,
         };
@@ -224,6 +227,11 @@ impl Script {
         observer: &mut dyn Observer,
     ) {
         world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
+
+        // The playground adds `stop-retrying` to a partition, even to one that was invited.
+        if !self.fulfills_invitation(world, &action) && action != Action::StopRetrying {
+            self.departure.get_or_insert(world.events());
+        }
         self.yield_to_user(world, &action, self.scheduler.scenario().steps.len());
 
         self.last_step = None;
@@ -243,6 +251,10 @@ impl Script {
     }
 
     pub(crate) fn caption(&self) -> Option<&Caption> {
+        // A caption describes the run that its author saw. Even one write shifts every later index.
+        if self.departure.is_some() {
+            return None;
+        }
         self.caption.as_ref()
     }
 

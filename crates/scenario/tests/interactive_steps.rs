@@ -284,3 +284,31 @@ fn take_over_stops_the_script() {
 
     assert_replays(text, &run);
 }
+
+/// A link can bring an action without the `take-over` that the playground would have added.
+#[test]
+fn only_an_uninvited_action_ends_the_captions() {
+    let text = "servers 3\nuntil 2s\nat 500ms say \"A\"\nthen invite crash 1\nat 1s say \"B\"\n";
+    for (line, is_invited) in [("crash 1", true), ("crash 2", false), ("write x=1", false)] {
+        let mut run = run_of(text);
+        while run.world().caption().is_none() {
+            run.step_forward();
+        }
+        let departure = (!is_invited).then_some(run.moment());
+
+        act(&mut run, line);
+        assert_eq!(run.world().caption().is_some(), is_invited, "{line}");
+        run.seek_time(Time(1_500_000));
+        assert_eq!(run.world().caption().is_some(), is_invited, "{line}");
+
+        run.seek(0);
+        assert_eq!(run.world().departure(), None, "{line}");
+        let unplayed = Run::replay(
+            Arc::clone(run.scenario()),
+            run.seed(),
+            run.actions().to_vec(),
+        );
+        assert_eq!(run.departure(), departure, "{line}");
+        assert_eq!(unplayed.is_as_written(), line != "write x=1", "{line}");
+    }
+}

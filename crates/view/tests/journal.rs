@@ -466,7 +466,7 @@ fn the_reason_is_the_missing_quorum_or_else_the_faults() {
         (
             "at 1s crash 2; then pause 3; then disk 2 full",
             "S1 is the leader.",
-            "S2 is down. There are two more kinds of fault.",
+            "S2 is down. Other faults: pause, full disk.",
         ),
         (
             "at 1s crash 2 3 4",
@@ -491,7 +491,7 @@ fn the_reason_is_the_missing_quorum_or_else_the_faults() {
         (
             "at 1s disk 1 stuck; then crash 2; then slow 3 1ms; then submit write x=1",
             "S1 leads, but cannot store writes.",
-            "S1 has a stuck disk. There are two more kinds of fault.",
+            "S1 has a stuck disk. Other faults: crash, slow server.",
         ),
         // The majority accepts writes, although the user and the load wait on the other side.
         (
@@ -539,5 +539,9 @@ fn a_violation_is_the_headline_of_a_cluster_that_looks_healthy() {
     let steps = "at 1s isolate 4; at 1s isolate 5; at 1s write x=7; at 1100ms wipe 3; \
                  at 1110ms crash 1 2; at 1110ms restart 3; at 1110ms heal; at 2s restart 1 2";
     let status = cluster_status(cluster(steps, 4_000).world());
-    assert!(status.headline.ends_with(" is violated."), "{status:?}");
+    assert!(
+        status.headline.contains(" was violated at 1."),
+        "{status:?}"
+    );
+    assert!(status.reason.contains(" is the leader."), "{status:?}");
 }

@@ -8,9 +8,10 @@ use yew::prelude::*;
 
 use super::StateStore;
 use crate::components::action_bar::partition;
-use crate::components::is_sandbox;
+use crate::components::{is_sandbox, presents_lesson};
 use crate::platform;
 use crate::player::{Playback, Player, Position};
+use crate::tabs::experiment::is_experimenting;
 use crate::tabs::{self, lazy, lazy_build, learn};
 
 pub(super) fn execute_command(
@@ -46,6 +47,11 @@ pub(super) fn execute_command(
             if state.tab == Tab::Learn =>
         {
             learn::back(player);
+        }
+        UiCommand::Playback(command @ (PlaybackCommand::Forward | PlaybackCommand::Back))
+            if presents_lesson(player, state) =>
+        {
+            player.update(|playback| step_through_lesson(playback, state, command));
         }
         UiCommand::Playback(command) => {
             player.update(|playback| execute_playback_command(playback, state, command));
@@ -124,18 +130,18 @@ fn act(
 
     // If a chapter has invited this action, performing it also counts as pressing Next.
     let continues_chapter = player.read(|playback| playback.waits_for(&actions));
-    let was_experimenting = learn::is_experimenting(player);
+    let was_experimenting = is_experimenting(player, state);
     player.act_all(actions);
 
     // The chapter was waiting at its caption, which is no reason for the experiment to wait.
-    let is_experimenting = learn::is_experimenting(player);
-    if is_experimenting && !was_experimenting {
+    let is_experiment = is_experimenting(player, state);
+    if is_experiment && !was_experimenting {
         player.update(Playback::idle);
     }
 
-    if continues_chapter && !is_experimenting {
+    if continues_chapter && !is_experiment {
         player.play();
-    } else if is_experimenting || (is_sandbox(player, state) && player.live().is_none()) {
+    } else if is_experiment || (is_sandbox(player, state) && player.live().is_none()) {
         let reduced_motion = platform::prefers_reduced_motion();
         player.update(|playback| playback.resume_after_action(reduced_motion));
     }
@@ -209,6 +215,17 @@ fn open_in_explore(player: &Player) {
             handle.autoplay();
         }
     });
+}
+
+/// Executes Forward or Back in a presented lesson. Either ends an experiment.
+fn step_through_lesson(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
+    if playback.is_improvising() {
+        return playback.resume_lesson();
+    }
+
+    // The presenter has rewound to before an experiment, which must not play again.
+    playback.set_experiment_aside();
+    execute_playback_command(playback, state, command);
 }
 
 /// Executes a playback command. Forward and Back take larger steps in a presentation.

@@ -150,7 +150,8 @@ pub(crate) fn is_sandbox(player: &Player, state: &AppState) -> bool {
     is_ordinary_run_in_explore(player, state) && !presents_lesson(player, state)
 }
 
-fn presents_lesson(player: &Player, state: &AppState) -> bool {
+/// Returns whether the user's own lesson is presented.
+pub(crate) fn presents_lesson(player: &Player, state: &AppState) -> bool {
     state.is_presenting
         && is_ordinary_run_in_explore(player, state)
         && player.live().is_none()

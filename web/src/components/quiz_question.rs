@@ -129,7 +129,7 @@ fn choice(
         let question = Arc::clone(question);
         Callback::from(move |_: MouseEvent| {
             let chosen = Answer::Chosen(index);
-            player.update(|playback| playback.prompts.set_answer(&question, chosen));
+            player.update(|playback| playback.set_answer(&question, chosen));
             focus_next_button();
         })
     };

@@ -69,10 +69,12 @@ impl FailureDisplay {
         }
     }
 
-    /// Returns whether the counterexample is displayed: always in the "Break it" tab, and elsewhere
-    /// only at its steps.
-    pub(crate) fn is_displayed(&self, tab: Tab) -> bool {
-        self.counterexample.is_some() && (self.is_step || tab == Tab::BreakIt)
+    /// Returns the counterexample if it is displayed: at its steps, and throughout "Break it" if it
+    /// tells the example's story.
+    pub(crate) fn displayed(&self, tab: Tab) -> Option<Rc<Counterexample>> {
+        let counterexample = self.counterexample.as_ref()?;
+        let is_displayed = self.is_step || (counterexample.is_story && tab == Tab::BreakIt);
+        is_displayed.then(|| Rc::clone(counterexample))
     }
 
     /// Returns the content that replaces the caption, if the playhead is at one of the steps.

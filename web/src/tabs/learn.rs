@@ -11,6 +11,7 @@ use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
+use super::experiment::paused_notice;
 use super::introduction::Introduction;
 use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
@@ -113,11 +114,9 @@ pub fn back(player: &Player) {
     }
 }
 
-/// Returns whether the Learn tab shows a chapter that the user has paused by acting on the cluster.
-pub fn is_experimenting(player: &Player) -> bool {
-    player.tab() == Tab::Learn
-        && current_chapter(player).is_some()
-        && player.read(Playback::is_taken_over)
+/// Returns whether the Learn tab shows a chapter.
+pub(super) fn shows_chapter(player: &Player) -> bool {
+    player.tab() == Tab::Learn && current_chapter(player).is_some()
 }
 
 fn current_chapter(player: &Player) -> Option<usize> {
@@ -187,7 +186,7 @@ pub fn Learn(ui: &UiContext) -> Html {
         <CaptionPane ui={ui.clone()} after={outcome}>
             <Prompt ..ui.clone() />
             if state.is_taken_over {
-                <p class="more prompt" data-part="experiment">{ t!("player-chapter-paused") }</p>
+                { paused_notice(t!("player-chapter-paused"), None) }
             }
             if state.is_finished {
                 { chapter_end(ui, number, skipped_step) }

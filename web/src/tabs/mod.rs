@@ -3,6 +3,7 @@
 pub mod break_it;
 pub(crate) mod challenge;
 pub(crate) mod counterexample;
+pub(crate) mod experiment;
 mod explore;
 pub(crate) mod introduction;
 pub(crate) mod lazy;

@@ -38,7 +38,7 @@ use super::event_index::EventIndex;
 use super::mark::mark_kinds;
 pub use super::mark::{MarkKind, RunMark};
 use crate::significant::Journal;
-use crate::{RunAction, RunCaption, Scenario, ScenarioWorld};
+use crate::{Directive, RunAction, RunCaption, Scenario, ScenarioWorld};
 
 /// A deterministic simulation with a playhead that can move forward and backward.
 #[derive(Clone, Debug)]
@@ -187,6 +187,33 @@ impl Run {
     /// Returns the cluster state at the frontier.
     pub fn latest(&self) -> &ScenarioWorld {
         self.latest.as_deref().unwrap_or(&self.world)
+    }
+
+    /// Returns the run's [departure](ScenarioWorld::departure) from its script, which may lie after
+    /// the playhead.
+    pub fn departure(&self) -> Option<u64> {
+        if let Some(number) = self.latest().departure() {
+            return Some(number);
+        }
+
+        // An action that has yet to be simulated may turn out to accept an invitation.
+        let is_invited = |action: &Action| {
+            self.scenario().steps.iter().any(|step| {
+                matches!(&step.directive, Directive::Invite(wanted) if wanted.verb() == action.verb())
+            })
+        };
+        let first = self.actions.iter().find(|next| {
+            next.number >= self.frontier
+                && next.action != Action::StopRetrying
+                && !is_invited(&next.action)
+        })?;
+        Some(first.number)
+    }
+
+    /// Returns whether this is the run that the scenario's author saw: it has the scenario's seed,
+    /// and never [departs](Run::departure) from its script. Only then may a text tell how it ends.
+    pub fn is_as_written(&self) -> bool {
+        self.seed() == self.scenario().seed && self.departure().is_none()
     }
 
     /// Returns the number of lanes that the [`EventIndex`] assigns to servers. This includes the

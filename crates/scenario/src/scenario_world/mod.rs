@@ -298,7 +298,19 @@ impl ScenarioWorld {
         }
     }
 
-    /// Returns the script's current caption, even if one of the user's is shown in its place.
+    /// Returns the number of the event in which the run *departed* from its script: the user's
+    /// first action that the script did not invite. The script's words do not describe what follows.
+    pub fn departure(&self) -> Option<u64> {
+        self.script.departure
+    }
+
+    /// Returns the number of captions that the script has reached.
+    pub fn caption_count(&self) -> u32 {
+        self.script.caption_count
+    }
+
+    /// Returns the script's current caption, even if one of the user's is shown in its place. There
+    /// is none after a [departure](ScenarioWorld::departure).
     pub fn scripted_caption(&self) -> Option<&Caption> {
         self.script.caption()
     }

@@ -111,8 +111,7 @@ pub fn enabled_rule(text: &str) -> Option<Rule> {
 /// has gone wrong.
 pub fn repaired_rule(text: &str, run: &Run) -> Option<Rule> {
     let rule = enabled_rule(text)?;
-    let holds = run.seed() == run.scenario().seed
-        && run.actions().is_empty()
+    let holds = run.is_as_written()
         && run.latest().violations().is_empty()
         && !run.latest().ever_disabled_rules().contains(&rule);
     holds.then_some(rule)
@@ -150,6 +149,7 @@ pub fn counterexample_with_story(run: &Run) -> Option<Counterexample> {
     let mut counterexample = find_counterexample(run)?;
     if let Some((rule, example)) = unchanged_example(run) {
         (counterexample.headline, counterexample.details) = story(&example, rule);
+        counterexample.is_story = true;
     }
     Some(counterexample)
 }
@@ -164,9 +164,7 @@ fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
 }
 
 fn has_same_story(example: &Scenario, run: &Run) -> bool {
-    has_same_script(example, run.scenario())
-        && example.seed == run.seed()
-        && run.actions().is_empty()
+    has_same_script(example, run.scenario()) && example.seed == run.seed() && run.is_as_written()
 }
 
 /// Returns `scenario` with `rule` enabled throughout.

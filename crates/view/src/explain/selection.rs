@@ -92,7 +92,7 @@ fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<Stri
         | Claim::AwaitsFirstCommit(_)
         | Claim::NoLeader
         | Claim::NoRunningLeader
-        | Claim::Violated(_) => true,
+        | Claim::Violated(..) => true,
         Claim::Leads(leader) => {
             *leader != host.id() && (!host.is_up() || host.node().leader() != Some(*leader))
         }

@@ -74,10 +74,10 @@ pub(crate) fn holds(world: &ScenarioWorld, claim: &Claim) -> bool {
         Claim::Attacked => world.is_attacked(),
         Claim::RulesDisabled(rules) => rules.iter().all(|&rule| is_disabled(world, rule)),
         Claim::RuleNotEnforced(rule) => is_disabled(world, *rule),
-        Claim::Violated(name) => world
+        Claim::Violated(name, time) => world
             .violations()
             .iter()
-            .any(|violation| violation.property.name() == *name),
+            .any(|violation| violation.property.name() == *name && violation.time == *time),
 
         Claim::Leads(leader) => leads(leader),
         Claim::SingleVoter(leader) => {

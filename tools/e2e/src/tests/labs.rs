@@ -309,7 +309,7 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-command=open-in-explore]")?;
     browser.wait("Explore", "return location.hash.includes('tab=explore')")?;
     browser.run("raftworks.pause(); raftworks.seekTime(1000000)")?;
-    let violation = "return document.body.innerText.includes('Election Safety is violated')";
+    let violation = "return document.body.innerText.includes('Election Safety was violated at')";
     browser.wait("two leaders", violation)?;
 
     browser.run("history.back()")?;

@@ -81,7 +81,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         state.is_presenting.then_some("is-presenting"),
         ui.shows_slides().then_some("shows-slides"),
         is_introduction.then_some("is-introduction"),
-        failure.is_displayed(state.tab).then_some("is-broken"),
+        failure.displayed(state.tab).map(|_| "is-broken"),
     );
 
     let layout = RunLayout {

@@ -86,7 +86,7 @@ impl RunLayout<'_> {
             } else if ui.presents_lesson() {
                 <Lesson ui={ui.clone()} {replacement} />
             } else if ui.state.tab == Tab::BreakIt {
-                { self.failures.map(|failures| (failures.break_it)(ui, self.failure.counterexample.clone())) }
+                { self.failures.map(|failures| (failures.break_it)(ui, self.failure.displayed(Tab::BreakIt))) }
             } else {
                 <CaptionPane ui={ui.clone()} {replacement} />
             }

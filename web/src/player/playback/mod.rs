@@ -8,6 +8,7 @@
 //! - `clip`: the range to which an embed or a recording is limited.
 //! - `actions`, `captions`, `branches`, `undo`: changes to the run.
 //! - `takeover`: the actions that stop a scenario's script.
+//! - `lesson`: the way back to a presented lesson after such actions.
 //! - `document`, `replaced_runs`: the run as a value, and the runs that Undo returns to.
 //! - `figure`: the steps of an embed with one button.
 //! - `challenge`: the start of a challenge, its solution, and the way back from a mistake.
@@ -20,6 +21,7 @@ mod challenge;
 mod clip;
 mod document;
 mod figure;
+mod lesson;
 mod link;
 mod play;
 mod prompts;

@@ -10,7 +10,7 @@ use raftworks_sim::{Action, ServerId};
 use super::Playback;
 
 /// The user's answers and bets in the current run.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Prompts {
     /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
     pub is_interactive: bool,
@@ -19,8 +19,9 @@ pub struct Prompts {
     /// Whether the user has declined an invitation. The scenario then performs invited actions
     /// itself, until the next caption or seek clears the flag.
     pub(super) is_skipping: bool,
-    /// Questions are compared by pointer, which stays the same when the run passes one again.
-    answers: Vec<(Arc<QuizQuestion>, Answer)>,
+    /// The answers, each after its caption number and its question. Questions are compared by
+    /// pointer, which stays the same when the run passes one again.
+    answers: Vec<(u32, Arc<QuizQuestion>, Answer)>,
     /// The server that the user bet on, by caption number.
     bets: Vec<(u32, ServerId)>,
 }
@@ -37,16 +38,11 @@ pub enum Answer {
 impl Prompts {
     /// Returns the user's answer to a question, if any.
     pub fn answer(&self, question: &Arc<QuizQuestion>) -> Option<Answer> {
-        let (_, answer) = self
+        let (.., answer) = self
             .answers
             .iter()
-            .find(|(other, _)| Arc::ptr_eq(other, question))?;
+            .find(|(_, other, _)| Arc::ptr_eq(other, question))?;
         Some(*answer)
-    }
-
-    /// Records an answer. Only the first answer to each question counts.
-    pub fn set_answer(&mut self, question: &Arc<QuizQuestion>, answer: Answer) {
-        self.answers.push((Arc::clone(question), answer));
     }
 
     /// Returns the server that the user bet on at the caption with this number.
@@ -58,6 +54,12 @@ impl Prompts {
     pub(super) fn reset(&mut self) {
         self.answers.clear();
         self.bets.clear();
+    }
+
+    /// Forgets the responses to the captions after the first `count`, so that those ask again.
+    pub(super) fn forget_after(&mut self, count: u32) {
+        self.answers.retain(|(number, ..)| *number <= count);
+        self.bets.retain(|(number, _)| *number <= count);
     }
 
     pub(super) fn waits_at_invitations(&self) -> bool {
@@ -84,6 +86,19 @@ impl Playback {
         self.open_question().is_some() || (has_open_bet && self.prompts.is_interactive)
     }
 
+    /// Records an answer to the question on screen. Only the first answer counts.
+    pub fn set_answer(&mut self, question: &Arc<QuizQuestion>, answer: Answer) {
+        let replayed = self.replayed_run();
+        let number = replayed
+            .as_deref()
+            .unwrap_or(&self.run)
+            .world()
+            .caption_count();
+        self.prompts
+            .answers
+            .push((number, Arc::clone(question), answer));
+    }
+
     /// Records a bet for the current caption and resumes playback. Only the first bet counts.
     pub fn set_bet(&mut self, server: ServerId) {
         if let Some(caption) = self.run.world().caption() {
@@ -97,7 +112,7 @@ impl Playback {
     /// resumes playback.
     pub fn skip_prompt(&mut self) {
         if let Some(question) = self.open_question() {
-            return self.prompts.set_answer(&question, Answer::Revealed);
+            return self.set_answer(&question, Answer::Revealed);
         }
 
         if self.is_invited() {

@@ -119,6 +119,7 @@ impl Playback {
         self.cancel_destination();
         self.notice.take_if(|notice| notice.expiry_ms.is_some());
         self.prompts.is_skipping = false;
+        self.prompts.forget_after(self.run.world().caption_count());
     }
 }
 

@@ -68,7 +68,7 @@ impl Playback {
         if !self.is_between_steps()
             && let Some(question) = self.open_question()
         {
-            self.prompts.set_answer(&question, Answer::Revealed);
+            self.set_answer(&question, Answer::Revealed);
             return true;
         }
         let Some(end) = self.next_hold() else {
@@ -106,6 +106,13 @@ impl Playback {
         }
     }
 
+    /// Pauses at the last caption that the playhead has reached, if any.
+    pub(super) fn return_to_caption(&mut self) {
+        if let Some(hold) = self.shown_hold() {
+            self.pause_at_hold(hold);
+        }
+    }
+
     /// Pauses at the caption with this one-based number, if there is one.
     pub fn seek_step_number(&mut self, number: u64) {
         if let Some(hold) = self.steps().numbered(number) {
@@ -125,7 +132,10 @@ impl Playback {
         Position::from(end).seek(&mut self.run);
         let replayed = Rc::new(self.run.fork());
 
+        // The caption stays, and so does its answer.
+        let prompts = self.prompts.clone();
         self.seek(start);
+        self.prompts = prompts;
         self.head_for(Destination::Replay(end, replayed));
     }
 

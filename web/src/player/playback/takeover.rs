@@ -1,27 +1,25 @@
-//! Decides which of the user's actions stop a scenario's script, and returns to the script.
+//! Stops a scenario's script when the user acts on their own, and returns to the script.
 //!
-//! A caption, like the story of a rule's example, describes the run that its author saw. Even one
-//! write shifts the index of every later entry, so the script stops before it says something false.
+//! A script's words end at the run's [departure](ScenarioWorld::departure). Its steps must end there
+//! too, so a `take-over` precedes that action. It also ends the words in a file that saves the run.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, EventKind};
+use raftworks_sim::Action;
 use raftworks_view::app::share_link::ScenarioSource;
 use raftworks_view::explain::narration::is_narrated;
 use raftworks_view::scenarios;
 
 use super::Playback;
 
-/// Maximum number of events to simulate in search of the next caption.
-const MAX_LOOK_AHEAD_EVENTS: u32 = 20_000;
-
 impl Playback {
-    /// Returns the moment at which the user stopped the script, which may lie after the playhead.
+    /// Returns the moment at which the user interrupted a script that has words. It may lie after
+    /// the playhead.
     pub fn takeover(&self) -> Option<u64> {
-        // A link can bring actions without a `take-over`, and those change an example too.
-        let is_example = self.is_example();
-        let mut actions = self.run.actions().iter();
-        let first = actions.find(|recorded| is_example || recorded.action == Action::TakeOver)?;
-        Some(first.number)
+        let mut steps = self.run.scenario().steps.iter();
+        if !self.tells_story() && steps.all(|step| step.directive.texts().is_empty()) {
+            return None;
+        }
+        self.run.departure()
     }
 
     /// Returns whether the user has stopped the script before the playhead.
@@ -43,48 +41,40 @@ impl Playback {
     /// Returns whether the script must stop before `action` is performed at the playhead.
     pub(super) fn takes_over(&self, action: &Action) -> bool {
         let world = self.run.world();
-        if *action == Action::TakeOver {
+        // A challenge counts each action as a move, and has no steps left to stop.
+        if *action == Action::TakeOver || self.run.scenario().is_challenge() {
             return false;
         }
-
-        // An example's story continues after the last step of its script.
-        if self.is_example() {
-            return !self.is_taken_over();
-        }
-
-        // At a chapter's last caption, only the caption is left to stop.
-        if matches!(self.work.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some())
-        {
-            let is_running = world.has_script() || world.scripted_caption().is_some();
-            return is_running && !is_invited_exactly(world, action);
-        }
-
-        if !world.has_script() || world.fulfills_invitation(action) {
+        if self.accepts_invitation(action) {
             return false;
         }
-
-        // A script's faults and load still make sense after a request or a new setting.
-        if action.is_request() || matches!(action, Action::Switch(_)) {
-            return is_narrated(&self.run) && is_caption_ahead(world);
+        if is_narrated(&self.run) || (self.tells_story() && world.departure().is_none()) {
+            return true;
         }
-        true
+
+        // Without words, a script's faults and load still make sense after a request or a setting.
+        world.has_script() && !action.is_request() && !matches!(action, Action::Switch(_))
+    }
+
+    /// Returns whether the script has invited `action`. A request may have any key and value, unless
+    /// the script is a chapter, whose captions name them.
+    fn accepts_invitation(&self, action: &Action) -> bool {
+        let world = self.run.world();
+        let is_chapter = matches!(self.work.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some());
+        world.fulfills_invitation(action) && (!is_chapter || is_invited_exactly(world, action))
     }
 
     /// Returns whether the text on screen tells the story of the whole run.
-    fn is_example(&self) -> bool {
+    fn tells_story(&self) -> bool {
         self.prompts.shows_description && !self.run.scenario().description.is_empty()
     }
 }
 
-/// Returns whether `action` accepts the pending invitation. Other scenarios take a request with any
-/// key or value, but a chapter's captions name them.
+/// Returns whether `action` has the key and the value of the pending invitation, if that has any.
 fn is_invited_exactly(world: &ScenarioWorld, action: &Action) -> bool {
     let Some(invitation) = world.invitation() else {
         return false;
     };
-    if !world.fulfills_invitation(action) {
-        return false;
-    }
 
     match (invitation.action, action) {
         (
@@ -107,32 +97,17 @@ fn is_invited_exactly(world: &ScenarioWorld, action: &Action) -> bool {
     }
 }
 
-/// Returns whether the script shows another caption if the user does nothing. If not, a remaining
-/// caption may be waiting for the user's request, as in `when reply say`.
-///
-/// The run's own steps cannot tell: they assume the later actions that this one will replace.
-fn is_caption_ahead(world: &ScenarioWorld) -> bool {
-    let mut ahead = world.clone();
-    for _ in 0..MAX_LOOK_AHEAD_EVENTS {
-        match ahead.step().map(|event| &event.kind) {
-            Some(EventKind::Narrated) => return true,
-            None => return false,
-            Some(_) => {}
-        }
-        if !ahead.has_script() {
-            return false;
-        }
-    }
-    ahead.now() < world.scenario().until
-}
-
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use raftworks_labs::security::THREATS;
-    use raftworks_scenario::parse_action;
-    use raftworks_sim::{PROTECTIONS, Rule, ServerId};
+    use raftworks_scenario::{Run, parse_action};
+    use raftworks_sim::{PROTECTIONS, Rule, ServerId, Time};
     use raftworks_view::app::commands::{UiCommand, context_commands};
     use raftworks_view::explain::narration::{Audience, CaptionSource, narration};
+    use raftworks_view::explain::rule_story::{RuleStory, counterexample_with_story};
+    use raftworks_view::markup::emphasis;
     use raftworks_view::scenarios::ScenarioCategory;
     use raftworks_view::selection::Selection;
 
@@ -217,6 +192,34 @@ mod tests {
         }
     }
 
+    /// A link need not have the `take-over`, so the actions go directly into the run.
+    #[test]
+    fn no_story_of_a_rule_outlasts_an_action_before_at_or_after_its_failure() {
+        for rule in Rule::all() {
+            let story = RuleStory::broken(rule).unwrap();
+            let description = emphasis::plain(&story.scenario.description);
+            let failure_us = story.stop.time().0;
+            let scenario = Arc::new(story.scenario);
+            let mut unchanged = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
+            unchanged.seek_time(scenario.until);
+            let is_told = |run: &Run| {
+                counterexample_with_story(run)
+                    .is_some_and(|found| found.is_story || found.details.contains(&description))
+            };
+            assert!(is_told(&unchanged), "{}", rule.name());
+
+            for time in [failure_us / 2, failure_us, failure_us + 300_000].map(Time) {
+                let mut run = unchanged.fork();
+                run.seek_time(time);
+                run.act(time, parse_action("write q=1").unwrap());
+                run.seek_time(scenario.until.after_us(500_000));
+                assert!(!is_told(&run), "{} at {time:?}", rule.name());
+                run.seek(0);
+                assert!(!is_told(&run), "{} at {time:?}, rewound", rule.name());
+            }
+        }
+    }
+
     #[test]
     fn every_invited_action_continues_its_chapter() {
         let mut invitations = 0;
@@ -240,14 +243,15 @@ mod tests {
     }
 
     #[test]
-    fn a_request_or_setting_stops_another_script_only_before_a_caption() {
+    fn a_request_or_setting_stops_only_a_script_that_has_words() {
         for (steps, is_stopped) in [
             ("at 2s say \"The log has one entry.\"", true),
             ("at 2s crash 1\nthen say \"The log has one entry.\"", true),
             ("client pause 0ms\nat 9s say \"Much later.\"", true),
             ("at 2s crash 1", false),
-            ("at 1ms say \"Earlier.\"\nat 2s crash 1", false),
-            ("when reply say \"Your write succeeded.\"", false),
+            ("at 1ms say \"Earlier.\"\nat 2s crash 1", true),
+            ("at 1ms say \"The last word.\"", true),
+            ("when reply say \"Your write succeeded.\"", true),
         ] {
             for line in ["write x=1", "read x", "switch pre-vote on"] {
                 let player = Player::new();

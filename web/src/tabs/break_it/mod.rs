@@ -28,12 +28,13 @@ use crate::components::{UiContext, text_button, use_player, use_view_model};
 use crate::platform;
 use crate::player::{Playback, Player, UpdateRate};
 use crate::tabs::counterexample::render_counterexample;
+use crate::tabs::experiment::paused_notice;
 
 /// Properties of [`BreakIt`].
 #[derive(Properties, PartialEq)]
 struct BreakItProps {
     ui: UiContext,
-    /// The counterexample, while playback is paused.
+    /// The counterexample, while it is displayed.
     counterexample: Option<Rc<Counterexample>>,
 }
 
@@ -63,14 +64,12 @@ impl BreakItView {
     fn new(playback: &Playback, generation: u64) -> BreakItView {
         let run = playback.run();
         let text = playback.work.source.text();
-        let is_paused = playback.takeover().is_some();
-        let is_unchanged = !is_paused && run.seed() == run.scenario().seed;
         BreakItView {
             disabled_rules: run.world().disabled_rules(),
             enabled_rule: enabled_rule(text),
             repaired_rule: repaired_rule(text, run),
-            story: is_unchanged.then(|| title_and_description(run)),
-            is_paused,
+            story: run.is_as_written().then(|| title_and_description(run)),
+            is_paused: playback.takeover().is_some(),
             generation,
             has_stop: playback.has_stop(),
         }
@@ -120,10 +119,10 @@ fn BreakIt(props: &BreakItProps) -> Html {
     html! {
         <CaptionPane ui={ui.clone()} {replacement} footer={buttons(ui, &view)}>
             if view.is_paused {
-                <p class="more prompt" data-part="experiment" data-announce={t!("break-it-paused")}>
-                    { t!("break-it-paused") }{ " " }
-                    { text_button("plain", "resume-example", t!("break-it-resume"), ui.update_on_click(resume)) }
-                </p>
+                { paused_notice(
+                    t!("break-it-paused"),
+                    Some(text_button("plain", "resume-example", t!("break-it-resume"), ui.update_on_click(resume))),
+                ) }
             }
         </CaptionPane>
     }

@@ -12,7 +12,7 @@ use raftworks_view::explain::counterexample::worst_violation;
 use raftworks_view::explain::narration::is_narrated;
 use raftworks_view::explain::safety;
 use raftworks_view::selection::Selection;
-use raftworks_view::t;
+use raftworks_view::{i18n, t};
 use report::{Report, WhyOrHint};
 use web_sys::Element;
 use yew::prelude::*;
@@ -216,7 +216,7 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| {
         let violated = worst_violation(run.world())
-            .map(|violation| (violation.property.name(), violation.event));
+            .map(|violation| (violation.property.name(), violation.time, violation.event));
         (safety::has_unchecked_read(run.world()), violated)
     });
     let (has_unchecked_read, violated) = *view;
@@ -233,12 +233,12 @@ fn PropertyChip(ui: &UiContext) -> Html {
                 { t!("player-unchecked-read") }
             </button>
         },
-        Some((name, event)) => {
+        Some((property, time, event)) => {
             let player = ui.player.clone();
             let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
             html! {
                 <button type="button" class="chip is-bad" data-part="violation" {onclick}>
-                    { t!("player-is-violated", property = name) }
+                    { t!("player-was-violated", property, time = i18n::time(time.0)) }
                 </button>
             }
         }

@@ -245,7 +245,7 @@ fn status(world: &ScenarioWorld) -> String {
     }
 
     let mut claims = cluster_status(world).claims;
-    claims.retain(|claim| !matches!(claim, Claim::Violated(_)));
+    claims.retain(|claim| !matches!(claim, Claim::Violated(..)));
     i18n::join(claims.iter().map(Claim::text), " ")
 }
 

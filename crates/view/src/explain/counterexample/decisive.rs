@@ -5,9 +5,9 @@
 //! Only the examples are searched, because a test checks the result for each of them. In any other
 //! run, no step is blamed on a rule.
 //!
-//! The search bisects over the run. Each probe replays it from one event with the rule enabled and
-//! with the same actions. Random choices are keyed by their cause, so the rule is the only
-//! difference between the replay and the original.
+//! The search bisects over the run. Each probe replays it from one event with the rule enabled.
+//! Random choices are keyed by their cause, so the rule is the only difference between the replay
+//! and the original.
 
 use raftworks_check::Violation;
 use raftworks_scenario::{Run, Scenario};
@@ -20,8 +20,12 @@ use crate::scenarios::rule_examples::{example, has_same_script};
 pub(super) const GRACE_PERIOD_US: u64 = 500_000;
 
 /// Returns the disabled rule whose example `run` plays, if there is one. Other rules may be disabled
-/// too.
+/// too, but the run must have followed its script up to the playhead.
 pub(super) fn demonstrated_rule(run: &Run) -> Option<Rule> {
+    if run.world().departure().is_some() {
+        return None;
+    }
+
     let shown = run.scenario();
     let is_shown = |mut example: Scenario| {
         example.cluster.options.rules = shown.cluster.options.rules;
@@ -67,14 +71,9 @@ pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
 fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
     let until = violation.time.after_us(GRACE_PERIOD_US);
-    let mut actions = run
-        .actions()
-        .iter()
-        .filter(|recorded| recorded.number >= moment)
-        .peekable();
 
     loop {
-        // The scenario or a recorded action may disable the rule again.
+        // The scenario may disable the rule again.
         if !world.settings().options.rules.is_enabled(rule) {
             world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
         }
@@ -84,13 +83,6 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
             .any(|other| other.property == violation.property)
         {
             return false;
-        }
-
-        let next = world.next_time();
-        let is_due = |time| next.is_none_or(|next| time < next);
-        if let Some(recorded) = actions.next_if(|recorded| is_due(recorded.time)) {
-            world.act(recorded.time, recorded.action.clone());
-            continue;
         }
 
         // The property has held if the grace period is over or the run cannot continue.

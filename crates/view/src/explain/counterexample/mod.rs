@@ -47,6 +47,9 @@ pub struct Counterexample {
     /// The observed violation, followed by the disabled rule or the meaning of the violated
     /// property.
     pub details: String,
+    /// Whether the headline and the details are an example's story of the whole run. Otherwise,
+    /// they describe the cluster only at the failure.
+    pub is_story: bool,
     /// Text that names the violated property, or reports that the cluster makes no progress.
     pub property: String,
     /// The assumptions of Raft that the run broke before it failed. They precede the steps.
@@ -196,6 +199,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     Counterexample {
         headline,
         details,
+        is_story: false,
         property: t!(
             "counterexample-is-violated",
             property = violation.property.name()
@@ -331,6 +335,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
     Some(Counterexample {
         headline,
         details,
+        is_story: false,
         property: t!("counterexample-no-progress").to_owned(),
         assumptions: broken_assumptions(run, last_event),
         steps,

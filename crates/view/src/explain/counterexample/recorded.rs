@@ -102,6 +102,7 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
     Counterexample {
         headline,
         details,
+        is_story: false,
         property: t!("counterexample-is-violated", property = failure.property()),
         assumptions: Vec::new(),
         steps,
@@ -124,6 +125,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
     Counterexample {
         headline: failure.headline().to_owned(),
         details: failure.details().to_owned(),
+        is_story: false,
         property: t!("recording-reported").to_owned(),
         assumptions: Vec::new(),
         steps,

@@ -15,13 +15,13 @@ use super::decisive::{bisect, demonstrated_rule};
 /// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
 /// have helped.
 ///
-/// Returns `None` unless the run is that rule's example scenario, has reached its end and has no
-/// violations.
+/// Returns `None` unless the run is that rule's example scenario as it was written, has reached
+/// its end and has no violations.
 pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
     let scenario = run.scenario();
     let is_over =
         run.latest().next_time()? > scenario.until || run.latest().now() >= scenario.until;
-    if !is_over || !run.latest().violations().is_empty() {
+    if !is_over || !run.is_as_written() || !run.latest().violations().is_empty() {
         return None;
     }
 
@@ -36,7 +36,7 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
 }
 
 /// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index
-/// `moment` onward. The user's actions are not replayed.
+/// `moment` onward.
 fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
     let scenario = run.scenario();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));

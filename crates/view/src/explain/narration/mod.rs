@@ -10,7 +10,7 @@ mod pieces;
 
 use pieces::split_caption;
 pub use pieces::{CaptionIcon, CaptionPiece, split_at_cells, split_cue};
-use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_scenario::{Caption, Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
 use crate::explain::journal::{newest_line, spoken_newest_line};
@@ -98,8 +98,8 @@ pub enum Audience {
     Learner,
     /// A user exploring freely, who sees the last event while stepping.
     Explorer,
-    /// A visitor to a page that embeds the player. The scenario's caption takes precedence until
-    /// the visitor acts.
+    /// A visitor to a page that embeds the player. The scenario's caption takes precedence,
+    /// and its title stands in for a missing one.
     Guest,
 }
 
@@ -122,14 +122,14 @@ pub fn spoken_status(run: &Run) -> String {
 /// Returns whether the scenario's captions are telling the story at the playhead, or are about to.
 pub fn is_narrated(run: &Run) -> bool {
     let world = run.world();
-    if world.has_script() {
+    if world.has_script() && world.departure().is_none() {
         return run
             .scenario()
             .steps
             .iter()
             .any(|step| !step.directive.texts().is_empty());
     }
-    world.scripted_caption().is_some() && !user_has_acted(run)
+    world.scripted_caption().is_some()
 }
 
 /// Returns the caption for the current playhead position.
@@ -176,7 +176,7 @@ fn narration_without_user(run: &Run, playhead: Playhead, audience: Audience) -> 
     let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
 
     if let Some(caption) = world.scripted_caption() {
-        if shows_scenario_caption(run, audience, is_stepping) {
+        if audience != Audience::Explorer || is_current(caption, world, is_stepping) {
             let (headline, details) = split_caption(world, &caption.text);
             return Narration {
                 source: CaptionSource::Scenario,
@@ -186,7 +186,7 @@ fn narration_without_user(run: &Run, playhead: Playhead, audience: Audience) -> 
                 ..event
             };
         }
-    } else if audience == Audience::Guest && !playhead.playing && !user_has_acted(run) {
+    } else if audience == Audience::Guest && !playhead.playing && world.departure().is_none() {
         return with_title(event, world);
     }
 
@@ -205,24 +205,13 @@ fn narration_without_user(run: &Run, playhead: Playhead, audience: Audience) -> 
     with_status(event, run)
 }
 
-fn shows_scenario_caption(run: &Run, audience: Audience, is_stepping: bool) -> bool {
-    let world = run.world();
-    let Some(caption) = world.scripted_caption() else {
-        return false;
-    };
-
-    let is_undisturbed = !user_has_acted(run);
-    let prefers_scenario = match audience {
-        Audience::Learner => true,
-        // An invited action is part of the script, so its caption stays.
-        Audience::Guest => is_undisturbed || world.has_script(),
-        Audience::Explorer => false,
-    };
+/// Returns whether an explorer sees the scenario's `caption`, rather than an event or the status.
+fn is_current(caption: &Caption, world: &ScenarioWorld, is_stepping: bool) -> bool {
     let is_new = world
         .last_event()
         .is_some_and(|event| matches!(event.kind, EventKind::Narrated));
-    let story_continues = !is_stepping && !caption.is_takeaway && is_undisturbed;
-    prefers_scenario || is_new || story_continues
+    let story_continues = !is_stepping && !caption.is_takeaway;
+    is_new || story_continues
 }
 
 fn last_event_is_user_action(run: &Run) -> bool {
@@ -295,15 +284,6 @@ fn event_narration(world: &ScenarioWorld) -> Narration {
         newest_line: None,
         term_class: term_class(term),
     }
-}
-
-/// Returns whether the user has acted since the scenario's latest caption.
-fn user_has_acted(run: &Run) -> bool {
-    let caption_time = run.world().scripted_caption().map(|caption| caption.time);
-    run.actions()
-        .iter()
-        .rfind(|action| action.number < run.moment())
-        .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
 /// Explains why `run` cannot continue from its playhead, if it cannot.

@@ -1,11 +1,11 @@
 //! The statements that a cluster's status consists of, and their text.
 
 use raftworks_scenario::analysis::faults::{LinkFault, ServerFault};
-use raftworks_sim::{Index, Rule, ServerId, Term};
+use raftworks_sim::{Index, Rule, ServerId, Term, Time};
 
 use super::faults::{Route, link_fault_text, server_fault_text};
 use crate::describe::{capitalize, number_word, rule_text, servers, servers_or_count};
-use crate::{about_servers, t};
+use crate::{about_servers, i18n, t};
 
 /// A statement about a cluster at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -24,8 +24,8 @@ pub enum Claim {
     RulesDisabled(Vec<Rule>),
     /// This rule is disabled on at least one server.
     RuleNotEnforced(Rule),
-    /// The property with this name has been violated.
-    Violated(&'static str),
+    /// The property with this name was violated at this time. The cluster may have recovered since.
+    Violated(&'static str, Time),
 
     /// This running server considers itself leader.
     Leads(ServerId),
@@ -107,7 +107,9 @@ impl Claim {
             Claim::RuleNotEnforced(rule) => {
                 t!("status-disabled-rule", rule = rule_text(*rule).sentence)
             }
-            Claim::Violated(property) => t!("counterexample-is-violated", property) + ".",
+            Claim::Violated(property, time) => {
+                t!("player-was-violated", property, time = i18n::time(time.0)) + "."
+            }
             Claim::Leads(leader) => t!("status-leads", leader),
             Claim::SingleVoter(leader) => t!("status-single-voter", leader),
             Claim::LeadsWithoutQuorum(leader) => t!("status-leads-without-quorum", leader),

@@ -41,6 +41,39 @@ pub(crate) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
     }
 }
 
+/// Names the kind of fault that `claim` states, for a list.
+pub(super) fn fault_name(claim: &Claim) -> Option<&'static str> {
+    Some(match claim {
+        Claim::Servers(fault, _) => match fault {
+            ServerFault::Down => t!("status-many-faults.crash"),
+            ServerFault::Paused => t!("status-many-faults.pause"),
+            ServerFault::DiskStuck => t!("status-many-faults.stuck-disk"),
+            ServerFault::DiskFull => t!("status-many-faults.full-disk"),
+            ServerFault::DiskFailed => t!("status-many-faults.faulty-disk"),
+            ServerFault::DiskSlow => t!("status-many-faults.slow-disk"),
+            ServerFault::DiskLying => t!("status-many-faults.ignored-fsync"),
+            ServerFault::LogFull => t!("status-many-faults.full-log"),
+            ServerFault::Regressed => t!("status-many-faults.lost-entries"),
+            ServerFault::Slow => t!("status-many-faults.slow-server"),
+            ServerFault::Clock => t!("status-many-faults.faulty-clock"),
+            ServerFault::Removed => t!("status-many-faults.removed-server"),
+        },
+        Claim::Links(fault, _) => match fault {
+            LinkFault::Cut => t!("status-many-faults.cut-link"),
+            LinkFault::Clogged => t!("status-many-faults.held-messages"),
+            LinkFault::Dropping => t!("status-many-faults.dead-link"),
+            LinkFault::Lossy => t!("status-many-faults.lossy-link"),
+            LinkFault::Flapping => t!("status-many-faults.intermittent-link"),
+            LinkFault::Slow => t!("status-many-faults.slow-link"),
+            LinkFault::Throttled => t!("status-many-faults.throttled-link"),
+        },
+        Claim::Isolated(_) | Claim::Partitioned(_) => t!("status-many-faults.partition"),
+        Claim::Attacked => t!("status-many-faults.attack"),
+        Claim::RulesDisabled(_) => t!("status-many-faults.disabled-rule"),
+        _ => return None,
+    })
+}
+
 /// Describes the sorted links `cut` as a partition, if they separate the members into fully
 /// connected groups. A cut between the only two members does not count.
 fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {

@@ -8,8 +8,9 @@ use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Quorums, Role, ServerId, Time};
 
 use super::Claim;
-use super::faults::fault_claim;
-use crate::describe::number_word;
+use super::faults::{fault_claim, fault_name};
+use crate::explain::counterexample::worst_violation;
+use crate::timeline::join_sentences;
 use crate::{i18n, t};
 
 /// Number of election timeouts after which an outage is longer than a normal failover.
@@ -23,7 +24,8 @@ const MAX_REASON_CLAIMS: usize = 2;
 pub struct ClusterStatus {
     /// One sentence on a violation, or else on who leads.
     pub headline: String,
-    /// The missing quorum, or else the active faults, or else the number of working voters.
+    /// The missing quorum, or else the active faults, or else the number of working voters. After a
+    /// violation, it starts with who leads.
     pub reason: String,
     /// All that can be said about the cluster, including the above.
     pub claims: Vec<Claim>,
@@ -41,16 +43,20 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
         .no_majority_side()
         .or_else(|| cluster.quorum_arithmetic());
 
+    let leadership = cluster.leadership();
+    let mut headline = leadership.text();
+    let mut reason = reason_text(&cluster, &fault_claims, arithmetic.as_ref());
+
     // A cluster that has lost an acknowledged write can look healthy, so a violation comes first.
     let mut claims = Vec::new();
-    if let Some(violation) = world.violations().first() {
-        claims.push(Claim::Violated(violation.property.name()));
+    if let Some(violation) = worst_violation(world) {
+        let violated = Claim::Violated(violation.property.name(), violation.time);
+        reason = join_sentences(&[&headline, &reason]);
+        headline = violated.text();
+        claims.push(violated);
     }
-    claims.push(cluster.leadership());
 
-    let headline = claims[0].text();
-    let reason = reason_text(&cluster, &fault_claims, arithmetic.as_ref());
-
+    claims.push(leadership);
     claims.extend(fault_claims);
     // `active_faults` lists disabled rules last.
     if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
@@ -92,21 +98,18 @@ fn reason_text(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Clai
     many_faults_text(cluster, faults)
 }
 
-/// Names one fault, preferably the leader's, and counts the others. `faults` must not be empty.
+/// States one fault, preferably the leader's, and names the others. `faults` must not be empty.
 fn many_faults_text(cluster: &Cluster<'_>, faults: &[Claim]) -> String {
     let strikes_leader = |fault: &&Claim| match (fault, cluster.leader) {
         (Claim::Servers(_, servers), Some(leader)) => servers.contains(&leader.id()),
         _ => false,
     };
-    let fault = faults
-        .iter()
-        .find(strikes_leader)
-        .unwrap_or(&faults[0])
-        .text();
+    let stated = faults.iter().find(strikes_leader).unwrap_or(&faults[0]);
+    let others = faults.iter().filter(|fault| *fault != stated);
     t!(
         "status-many-faults",
-        fault,
-        others = number_word(faults.len() - 1)
+        fault = stated.text(),
+        others = i18n::join(others.filter_map(fault_name), ", ")
     )
 }
 

@@ -31,7 +31,7 @@ pub(super) fn latest_change(run: &Run) -> Option<String> {
     let notable = if shows_logs { others | logs } else { others };
 
     let summaries = run.event_index()?.summaries();
-    let number = (run.actions().first()?.number..run.moment()).rfind(|&number| {
+    let number = (run.world().departure()?..run.moment()).rfind(|&number| {
         let summary = summaries.get(number as usize);
         summary.is_some_and(|summary| summary.flags.intersects(notable))
     })?;
