@@ -1,5 +1,6 @@
 //! Integration tests of the view models, built as one binary to save compiling and linking.
 
+mod attackers;
 mod captions;
 mod catalogs;
 mod challenges;

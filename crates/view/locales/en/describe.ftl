@@ -93,7 +93,6 @@ event-failed = { $client } receives an error response to its request.
     .section = §8
 event-article-before-vowel = An{ " " }
 event-article = A{ " " }
-event-a-message = { $message } from { $from } to { $to }
 event-lost = { $description }
     .paper = Raft tolerates message loss by retrying
     .section = §5.1
@@ -126,6 +125,23 @@ event-one-server = S{ $server }
 event-user-client = your client
 event-one-client = client { $client }
 event-many-servers = { $others } and S{ $last }
+
+## Messages that an attacker has made or changed
+
+tampered-how = attacker's { $message }
+    .forged = forged { $message }
+    .altered = altered { $message }
+    .replayed = replayed { $message }
+    .redirected = redirected { $message }
+tampered-route = { $message } to { $to } in { $from }'s name
+tampered-coming = { $message }{ $contents }: { $outcome }.
+tampered-vote = vote
+tampered-counted = S{ $server } counts { $vote } in S{ $from }'s name: { $votes } of { $needed } needed.
+    .paper = Raft assumes that messages are authentic
+    .section = { "" }
+tampered-received = S{ $server } receives { $message } in S{ $from }'s name.
+    .paper = Raft assumes that messages are authentic
+    .section = { "" }
 
 ## Server decisions
 
@@ -361,7 +377,7 @@ action-attack-tap-all = An attacker starts eavesdropping on all messages between
 action-attack-replay = An attacker replays an old message from { $from } to { $to }.
 action-attack-redirect = An attacker redirects a message from { $from } that was meant for { $to }.
 action-attack-alter = An attacker starts tampering with messages from { $from } to { $to }.
-action-attack-forge = An attacker forges a message from { $from } to { $to }.
+action-attack-forge = An attacker forges a message to { $to } in the name of { $from }.
 action-attack-forge-change = An attacker poses as an administrator and requests a membership change.
 action-attack-hold = An attacker holds back a message from { $from } to { $to }.
 action-attack-release = An attacker releases a held message from { $from } to { $to }.
@@ -442,6 +458,11 @@ happened-wipe =
     { $count ->
         [one] { $servers } loses all its data.
        *[other] { $servers } lose all their data.
+    }
+happened-roll-back =
+    { $count ->
+        [one] { $servers } is reset to its backup.
+       *[other] { $servers } are reset to their backups.
     }
 happened-isolate =
     { $count ->

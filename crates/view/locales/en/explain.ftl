@@ -197,6 +197,7 @@ journal-log-behind = S{ $candidate } is refused a vote: its log is behind
     .pre-vote = S{ $candidate } is refused a pre-vote: its log is behind
 journal-elected = S{ $leader } wins the election for term { $term }
 journal-deposed = S{ $leader } sees S{ $from }’s higher term, steps down
+    .attacker = S{ $leader } sees an attacker’s higher term, steps down
 journal-pre-vote = S{ $server } wins no pre-vote: S{ $leader } keeps term { $term }
 journal-snapshot-installed = S{ $follower } installs a snapshot from S{ $leader }
 journal-transfer-timed-out = S{ $leader }’s leadership transfer to S{ $target } times out

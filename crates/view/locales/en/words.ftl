@@ -148,6 +148,7 @@ does-refuse-request = refuses the request
 does-reject = rejects: not authentic
     .replay = rejects a possible replay
     .flood = rejects: too many messages
+    .request = refuses attacker’s message
 
 ## Labels that state only what was observed, for other implementations
 

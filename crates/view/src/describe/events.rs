@@ -2,20 +2,23 @@
 //! The sentences use the terminology of the Raft paper.
 
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::significant::DataLoss;
 use raftworks_sim::{
     Action, Address, Body, Command, CommandResult, Effect, Event, EventKind, Invocation,
     LossReason, Message, MessageId, MessageKind, Note, Packet, ResponseBody, ServerId, SkipReason,
+    Tampering,
 };
 
 use super::actions::action_sentence;
+use super::attacks::{tampered_delivery, tampered_message};
 use super::decisions::{entry_range, log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
-use super::names::{command, message_name, read_of, value_or_nothing};
-use super::outcomes::{common_fault_sentence, two_way_cut};
+use super::names::{command, message, message_name, read_of, value_or_nothing};
+use super::outcomes::{common_fault_sentence, performed_action, two_way_cut};
 use super::participants::{address, client_name, subject};
 use super::sentence::sentence;
 use super::{Sentence, servers};
-use crate::t;
+use crate::{about_servers, t};
 
 /// Returns the sentence shown before the first event.
 pub fn initial_sentence() -> Sentence {
@@ -40,6 +43,7 @@ pub fn last_event_sentence(world: &ScenarioWorld) -> Sentence {
     // Other servers may have a different entry at the same index, which is not committed.
     if let Some((server, note @ Note::CommitAdvanced { .. })) = main_note(event)
         && !event.is_external
+        && event.tampering.is_none()
         && let Some(text) = log_decision(*server, note, world, world)
     {
         sentence.text = text;
@@ -60,6 +64,9 @@ pub fn last_event_sentence(world: &ScenarioWorld) -> Sentence {
 
 /// Describes an event. If it led to several decisions, the sentence covers the most important one.
 pub fn event_sentence(event: &Event) -> Sentence {
+    if let Some(sentence) = tampered_delivery(event) {
+        return sentence;
+    }
     if let Some((server, note)) = main_note(event) {
         return if event.is_external {
             observed_note(*server, note)
@@ -82,7 +89,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
         }
         EventKind::Lost {
             message, reason, ..
-        } => loss_sentence(*message, *reason),
+        } => loss_sentence(*message, event.tampering, *reason),
         EventKind::DeadlinePassed { server } if append_receivers(event).next().is_some() => {
             sentence!("event-sends-heartbeats", server)
         }
@@ -138,10 +145,38 @@ pub fn event_with_terms(before: &ScenarioWorld, after: &ScenarioWorld) -> String
         return initial_sentence().text;
     };
     let with_terms = match main_note(event) {
+        _ if event.tampering.is_some() => None,
         Some((server, note)) if !event.is_external => log_decision(*server, note, before, after),
-        _ => completed_write(event, before),
+        _ => completed_write(event, before).or_else(|| reported_action(after)),
     };
     with_terms.unwrap_or_else(|| event_sentence(event).text)
+}
+
+/// Reports the latest event of `world` as the history does, if it is an action whose own sentence
+/// would read as an instruction.
+fn reported_action(world: &ScenarioWorld) -> Option<String> {
+    let EventKind::Acted {
+        action,
+        groups,
+        skipped: None,
+        ..
+    } = &world.event().kind
+    else {
+        return None;
+    };
+    // These sentences have a subject.
+    if action.is_request()
+        || matches!(action, Action::Attack(_) | Action::TakeOver)
+        || common_fault_sentence(action, groups).is_some()
+    {
+        return None;
+    }
+
+    if let Some((servers, DataLoss::RolledBack)) = DataLoss::in_last_event(world) {
+        return Some(about_servers!(&servers, "happened-roll-back"));
+    }
+    let line = performed_action(action, groups, false, world.settings());
+    Some([line.trim_end_matches('.'), "."].concat())
 }
 
 /// Names the write whose success `event` reports to a client, if there is one.
@@ -344,8 +379,8 @@ fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
 
 /// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`".
 pub(super) fn with_article(name: &str) -> String {
-    // These are the vowels that the names of Raft's messages start with.
-    let article = if name.starts_with(['A', 'I']) {
+    // These are the vowels that the names of Raft's messages, and "altered", start with.
+    let article = if name.starts_with(['A', 'I', 'a']) {
         t!("event-article-before-vowel")
     } else {
         t!("event-article")
@@ -353,11 +388,11 @@ pub(super) fn with_article(name: &str) -> String {
     article.to_owned() + name
 }
 
-fn loss_sentence(id: MessageId, reason: LossReason) -> Sentence {
-    let name = with_article(message_name(id.kind));
-    let from = address(id.from);
-    let to = address(id.to);
-    let message = t!("event-a-message", message = name, from, to);
+fn loss_sentence(id: MessageId, tampering: Option<Tampering>, reason: LossReason) -> Sentence {
+    let message = match tampering {
+        Some(tampering) => with_article(&tampered_message(id, tampering)),
+        None => with_article(&message(id)),
+    };
 
     let text = match reason {
         LossReason::Lost => t!("event-lost-in-network", message),

@@ -6,6 +6,7 @@
 //! violations and refusals, are worded by their own `Display` implementations.
 //!
 //! - `events`, `decisions`, `actions`, `outcomes`, `faults`: what happened in an event, and why.
+//! - `attacks`: the messages that an attacker has made or changed.
 //! - `external`: what was observed in an event of another implementation.
 //! - `words`: the few words on a message in flight, and on a server that decides something.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
@@ -16,6 +17,7 @@
 //! - `sentence`, `phrases`: building blocks.
 
 mod actions;
+mod attacks;
 mod commands;
 mod decisions;
 mod events;
@@ -33,6 +35,7 @@ mod sentence;
 mod words;
 
 pub(crate) use actions::action_sentence;
+pub(crate) use attacks::tampered_message;
 pub use commands::{CommandName, action_label, invitation_label, read_label, write_label};
 pub(crate) use decisions::entry_range;
 pub use decisions::{entries, entry};

@@ -246,6 +246,11 @@ pub const NO_VALUE: &str = "–";
 
 /// Describes a message by its kind, sender and receiver.
 pub fn message(id: MessageId) -> String {
+    if id.is_injected() {
+        let message = t!("tampered-how", message = message_name(id.kind));
+        return super::attacks::message_in_name(&message, id);
+    }
+
     let from = address(id.from);
     let to = address(id.to);
     t!("cluster-message", message = message_name(id.kind), from, to)

@@ -94,7 +94,21 @@ fn line(run: &Run, index: usize) -> Option<Line> {
         _ => false,
     };
 
-    let text = event_text(&line.event, is_two_way, run.scenario());
+    let is_tampered = line.tampering.is_some();
+    let text = match line.event {
+        // These lines would take an attacker's message for that of its apparent sender.
+        SignificantEvent::LogBehind { .. } if is_tampered => return None,
+        SignificantEvent::SteppedDown {
+            leader,
+            reason: StepDownReason::HigherTerm { .. },
+        } if is_tampered => t!("journal-deposed.attacker", leader),
+        SignificantEvent::SnapshotSent {
+            follower,
+            is_installed: true,
+            ..
+        } if is_tampered => does(follower, t!("does-install-snapshot")),
+        _ => event_text(&line.event, is_two_way, run.scenario()),
+    };
     Some(Line {
         index,
         text: capitalize(text.trim_end_matches('.')),

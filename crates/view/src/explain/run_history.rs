@@ -313,6 +313,10 @@ fn notes(world: &ScenarioWorld) -> impl Iterator<Item = &(ServerId, Note)> {
 }
 
 fn step_down_reason(world: &ScenarioWorld, leader: ServerId) -> Option<StepDownReason> {
+    // The reason would blame the server in whose name an attacker has sent a term.
+    if world.last_event()?.tampering.is_some() {
+        return None;
+    }
     notes(world).find_map(|(server, note)| match note {
         Note::SteppedDown { reason, .. } if *server == leader => Some(*reason),
         _ => None,

@@ -319,8 +319,13 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
     };
 
     let outcome = outcome_text(world, in_flight);
-    let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
     let contents = contents_text(&in_flight.packet);
+    if let Some(tampering) = in_flight.tampering {
+        let message = describe::capitalize(&describe::tampered_message(id, tampering));
+        return t!("tampered-coming", message, contents, outcome);
+    }
+
+    let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
     t!(
         "panel-coming-message",
         message = message_name(id.kind),

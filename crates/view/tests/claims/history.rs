@@ -140,7 +140,7 @@ impl Recorder {
                             Note::SteppedDown { reason, .. } => Some(reason),
                             _ => None,
                         });
-                    stated == noted
+                    stated == noted || (stated.is_none() && world.is_attacked())
                 }
             };
             tally.check(tenure, was_elected && has_right_end);

@@ -19,6 +19,9 @@ pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
     }
 
     let (kind, text) = match note {
+        // An attacker's reply says nothing about the follower.
+        Note::CaughtUp { .. } | Note::FollowerRegressed { .. } if is_tampered(step) => return None,
+
         Note::PreElectionStarted { .. } if is_forced_timeout(step) => (
             LabelKind::PreElection,
             t!("does-time-out-early.pre-vote").into(),
@@ -73,6 +76,10 @@ pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
     Some(step.label(kind, &text))
 }
 
+fn is_tampered(step: &Step<'_>) -> bool {
+    step.world.event().tampering.is_some()
+}
+
 fn is_forced_timeout(step: &Step<'_>) -> bool {
     matches!(
         &step.world.event().kind,
@@ -90,6 +97,7 @@ fn election_text(step: &Step<'_>, reason: ElectionReason) -> String {
         // Another server may well have won, without this one hearing of it.
         ElectionReason::NoWinner => t!("does-time-out-again").into(),
         ElectionReason::Asked => t!("does-campaign").into(),
+        ElectionReason::Transfer { .. } if is_tampered(step) => t!("does-campaign").into(),
         ElectionReason::Transfer { from } => t!("does-take-over", from),
         ElectionReason::PreVoteWon => t!("does-win-pre-vote").into(),
     }

@@ -125,6 +125,11 @@ impl Refusal {
 
     /// Returns the label of the server that refuses.
     pub(super) fn label(self, step: &Step<'_>) -> Label {
+        // The reasons are about the apparent sender's term and log.
+        if step.world.event().tampering.is_some() {
+            return step.label(LabelKind::AttackRejected, t!("does-reject.request"));
+        }
+
         let index = match self.reason {
             Reason::Vote(reason) => return self.vote_label(step, reason),
             Reason::Append(AppendRefusal::StaleTerm { .. }) => return self.old_term_label(step),

@@ -452,7 +452,7 @@ fn a_rejected_forgery_is_not_blamed_for_a_violation() {
 #[test]
 fn the_votes_of_an_attacker_are_drawn() {
     for (attack, expected) in [
-        ("double-vote", "second vote"),
+        ("double-vote", "forged vote"),
         ("forge-votes", "forged vote"),
         ("redirect-vote", "redirected vote"),
     ] {

@@ -352,5 +352,6 @@ fn is_lost(row: &Row<'_>, named: LossReason) -> bool {
         return false;
     };
     let route = format!("from {} to {}", address(message.from), address(message.to));
-    reason == named && row.text(0).ends_with(&route)
+    // `attacks` checks the route of an attacker's message.
+    reason == named && (row.text(0).ends_with(&route) || row.event().tampering.is_some())
 }

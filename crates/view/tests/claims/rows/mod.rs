@@ -4,11 +4,13 @@
 //! and with the messages. None uses the core's notes. An unknown sentence counts as false, and every
 //! known phrase must occur.
 //!
+//! - `attacks`: the rows about an attacker's message.
 //! - `decisions`: the rows about a server's decision.
 //! - `events`: the other rows of Events.
 //! - `requests`: the sentences of Requests.
 //! - `reasons`: tests that the reasons appear where they hold.
 
+mod attacks;
 mod decisions;
 mod events;
 mod phrases;
@@ -71,7 +73,10 @@ impl Oracles {
             server: ServerId(subject.unwrap_or_default()),
             arguments: Arguments::default(),
         };
-        text.ends_with('.') && row.holds(text)
+        match world.event().tampering {
+            Some(tampering) => attacks::is_true(&row, text, tampering),
+            None => text.ends_with('.') && row.holds(text),
+        }
     }
 
     /// Checks the sentences of Requests at the end of a run, and returns the first false one.

@@ -94,6 +94,10 @@ impl Claim<'_> {
         self.new.role() == role && (self.old.role(), self.old.term()) != (role, self.new.term())
     }
 
+    fn is_tampered(&self) -> bool {
+        self.facts.world.event().tampering.is_some()
+    }
+
     fn is_deposed(&self) -> bool {
         self.old.is_leader() && !self.new.is_leader()
     }
@@ -115,14 +119,16 @@ impl Claim<'_> {
                 asks && matches!(self.facts.action()?, Action::TimeOut(_))
             }
             "is told to run for leader" => {
-                runs && matches!(self.facts.action()?, Action::Campaign(_))
+                runs && (self.is_tampered() || matches!(self.facts.action()?, Action::Campaign(_)))
             }
             "wins pre-vote, now runs" => {
                 runs && (self.old.role() == Role::PreCandidate || self.old.config().pre_vote)
             }
             "runs at S#’s request" => {
                 let request = self.facts.delivered()?;
-                runs && request.body == Body::TimeoutNow && request.from == self.phrase.server()
+                runs && !self.is_tampered()
+                    && request.body == Body::TimeoutNow
+                    && request.from == self.phrase.server()
             }
             "wins with # of # votes" => {
                 let votes = self.winning_votes()?;
@@ -169,6 +175,11 @@ impl Claim<'_> {
 
     fn refusal(&self) -> Option<bool> {
         let request = self.facts.delivered()?;
+        if self.is_tampered() {
+            let is_refused = !reasons(self.facts).is_empty();
+            return Some(self.phrase.template == "refuses attacker’s message" && is_refused);
+        }
+
         let second = || self.phrase.number(1);
         let reason = match self.phrase.template {
             "refuses S#: term # is over" if request.term.0 == second() => "old term",
