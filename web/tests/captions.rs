@@ -7,13 +7,13 @@ use crate::support::Page;
 const TEXT_AREA: &str = "[data-part=caption-text]";
 const AWKWARD: &str = "A \"**quote**\" <b>#1</b> 🎉\nSecond line.";
 
-async fn open_form(page: &Page) {
+pub(crate) async fn open_form(page: &Page) {
     page.click_on("[data-menu=title] > summary").await;
     page.click("Add or edit a caption").await;
     page.wait_for_text("Caption at").await;
 }
 
-async fn save(page: &Page, text: &str) {
+pub(crate) async fn save(page: &Page, text: &str) {
     let text = serde_json::to_string(text).unwrap();
     page.eval(&format!(
         "document.querySelector('{TEXT_AREA}').value = {text}"
