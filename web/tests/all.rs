@@ -89,3 +89,5 @@ mod changed_runs;
 mod polish;
 #[cfg(target_arch = "wasm32")]
 mod random_user;
+#[cfg(target_arch = "wasm32")]
+mod versions;

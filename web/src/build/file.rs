@@ -13,7 +13,6 @@ use raftworks_stages::{Stage, Trial, t};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, UiChange};
 use store::{Backup, Displaced, KEY_PREFIX, Storage, Store};
-use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
@@ -154,7 +153,11 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
     let source = file.source();
     let item = |backup: &Backup| {
         let count = backup.source.lines().count();
-        let label = t!("file-backup", time = local_time(backup.time_ms), count);
+        let label = t!(
+            "file-backup",
+            time = platform::local_time(backup.time_ms),
+            count
+        );
         let restore = restorer(backup);
         let onclick = on_choice(Callback::from(move |()| restore()));
         html! { <button type="button" data-action="restore-file" {onclick}>{ label }</button> }
@@ -220,13 +223,6 @@ fn displaced_notice(displaced: &Displaced) -> Html {
 fn restorer(backup: &Backup) -> impl Fn() + use<> {
     let backup = backup.clone();
     move || change(|store| store.restore(&backup))
-}
-
-fn local_time(time_ms: f64) -> String {
-    let options = js_sys::JSON::parse(r#"{"dateStyle":"short","timeStyle":"short"}"#);
-    let date = js_sys::Date::new(&time_ms.into());
-    date.to_locale_string("en", &options.unwrap_or(JsValue::UNDEFINED))
-        .into()
 }
 
 struct LocalStorage;

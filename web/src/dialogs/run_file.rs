@@ -1,6 +1,5 @@
 //! Downloads a run as a scenario file, when neither a link nor the browser's storage can hold it.
 
-use raftworks_scenario::replay::export::as_scenario;
 use raftworks_view::app::document::RunDocument;
 use raftworks_view::editor::draft::EditSession;
 use raftworks_view::editor::file::file_name;
@@ -12,7 +11,7 @@ use crate::player::SavedRun;
 /// Downloads a saved run. A damaged one is downloaded as it is stored.
 pub(crate) fn save_run_file(saved: &SavedRun) {
     let document = saved.document();
-    let Some((text, document)) = document.as_ref().and_then(scenario_text).zip(document) else {
+    let Some((text, document)) = document.as_ref().and_then(RunDocument::text).zip(document) else {
         return platform::save_text("unreadable-run.txt", "text/plain", &saved.text);
     };
 
@@ -30,8 +29,4 @@ pub(crate) fn save_run_file(saved: &SavedRun) {
 /// Downloads a scenario, in a file that is named after its title.
 pub(super) fn save_scenario(title: &str, text: &str) {
     platform::save_text(&file_name(title), "text/plain", text);
-}
-
-fn scenario_text(document: &RunDocument) -> Option<String> {
-    Some(as_scenario(document.work.source.text(), &document.run()?))
 }

@@ -13,6 +13,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::controls::{ButtonView, PickerView, button_row, line_hint, picker};
+use super::server_name::ServerName;
 use crate::components::caption::with_names;
 use crate::components::{UiContext, use_view_model};
 use crate::platform::{self, label_id};
@@ -100,6 +101,9 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
                 { button_row(ui, &view.buttons, Prominence::Minor) }
                 { link_row(ui, &view.links) }
             </div>
+            if let Selection::Server(server) = ui.state.selection && !view.fields.is_empty() {
+                <ServerName key={server.0} player={ui.player.clone()} {server} />
+            }
             { view.example_line.as_ref().map(|line| line_hint(ui, line)) }
         </section>
     }

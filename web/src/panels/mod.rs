@@ -19,6 +19,7 @@ mod operations;
 mod properties;
 pub(crate) mod saved_runs;
 mod sequence;
+mod server_name;
 mod state;
 mod steps;
 mod upcoming;

@@ -205,6 +205,24 @@ pub fn date_ms() -> u64 {
     js_sys::Date::now() as u64
 }
 
+/// Formats a time in milliseconds since 1970 as a local date and time.
+pub fn local_time(time_ms: f64) -> String {
+    let options = js_sys::JSON::parse(r#"{"dateStyle":"short","timeStyle":"short"}"#);
+    let date = js_sys::Date::new(&time_ms.into());
+    date.to_locale_string("en", &options.unwrap_or_default())
+        .into()
+}
+
+/// Moves the focus to the first match of `selector`, once the current event's changes are rendered.
+pub fn focus_after_render(selector: &'static str) {
+    let timer = Timeout::new(0, move || {
+        if let Some(element) = query_selector(selector) {
+            focus(&element);
+        }
+    });
+    timer.forget();
+}
+
 /// Returns the number of device pixels per CSS pixel, clamped to between 1 and 4.
 pub fn pixel_ratio() -> f64 {
     window()

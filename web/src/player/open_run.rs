@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{ParseError, Run, Scenario};
-use raftworks_sim::Time;
+use raftworks_sim::{ServerId, Time};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::sandbox::NewRun;
 use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
 use raftworks_view::app::state::Tab;
 use raftworks_view::app::{sandbox, share_link};
+use raftworks_view::editor::rename::{self, BadName};
 use raftworks_view::editor::version::is_new_version;
 use raftworks_view::scenarios;
 
@@ -56,15 +57,11 @@ impl Player {
     /// Like [`Player::open_text`], for the editor's `text`, which is the draft of the run on screen.
     /// A new version of that run edits it in place.
     pub fn play_draft(&self, text: &str) -> Result<(), ParseError> {
-        let scenario = Scenario::parse(text)?;
         if !self.is_new_version(text) {
-            // Without room for another run, the draft is the only stored copy of the text.
-            if self.save_text(text) {
-                self.set_draft(None);
-            }
-            return self.open_text(text);
+            return self.play_draft_as_new_run(text);
         }
 
+        let scenario = Scenario::parse(text)?;
         self.set_draft(None);
         self.suspend_replay();
         self.update(|playback| {
@@ -74,7 +71,26 @@ impl Player {
         Ok(())
     }
 
-    fn is_new_version(&self, text: &str) -> bool {
+    /// Like [`Player::play_draft`], but leaves the run on screen as it is.
+    pub fn play_draft_as_new_run(&self, text: &str) -> Result<(), ParseError> {
+        Scenario::parse(text)?;
+        let is_duplicate = text == self.run_text();
+        // Without room for another run, the draft is the only stored copy of the text.
+        if is_duplicate || self.save_text(text) {
+            self.set_draft(None);
+        }
+
+        self.open_text(text)?;
+        if is_duplicate {
+            self.update(|playback| playback.entry.mark_duplicate());
+        }
+        // The run finds the entry of its text only while the user has added nothing.
+        self.save();
+        Ok(())
+    }
+
+    /// Returns whether [`Player::play_draft`] would change the run on screen.
+    pub fn is_new_version(&self, text: &str) -> bool {
         let document = self.read(Playback::document);
         // Moves in someone else's challenge are an attempt, which may be the best win.
         let is_attempt = self.is_challenge() && !document.work.is_own_text;
@@ -85,6 +101,26 @@ impl Player {
             && document.work.tree.branches().count() == 1
             && !is_attempt
             && is_new_version(&self.run_text(), text)
+    }
+
+    /// Returns whether the run on screen is one whose servers the user can name.
+    pub fn can_rename_servers(&self) -> bool {
+        let tabs = self.0.tabs.borrow();
+        tabs.shows_explore() && !tabs.is_embed && !self.is_challenge()
+    }
+
+    /// Gives a server a name, or takes it away if `name` is empty. Nothing else changes.
+    pub fn rename_server(&self, server: ServerId, name: &str) -> Result<(), BadName> {
+        if self.with(|run, _| rename::label(run.scenario(), server) == name.trim()) {
+            return Ok(());
+        }
+
+        let text = self.scenario_text();
+        let text = self.with(|run, _| rename::renamed(&text, run.latest(), server, name))?;
+        self.suspend_replay();
+        self.update(|playback| playback.rename(ScenarioSource::Text(text)));
+        self.resume_replay();
+        Ok(())
     }
 
     /// Opens the cluster of the first screen, in the current tab.

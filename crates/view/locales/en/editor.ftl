@@ -11,7 +11,12 @@ editor-field = Scenario source
 editor-may-follow = Completions
 editor-nothing-follows = Completions appear here. Press Ctrl + Space to insert the first one.
 editor-no-errors = No errors.
-editor-warning = No errors, but check { $warning }.
+editor-warning =
+    { $count ->
+        [one] No errors, but check { $warning }.
+       *[other] No errors, but { $count } warnings. First, check { $warning }.
+    }
+editor-check = No errors, but check:
 editor-canceled = line { $line }: the take-over on line { $by } cancels this step at { $time }. To keep it, move it to the end
     .several = line { $line }: the take-over on line { $by } cancels this step at { $time }, and { $others } more will not run either. To keep them, move them to the end
 editor-flaw = line { $line }: { $reason }
@@ -25,6 +30,10 @@ editor-file-encoding = Line { $line } of { $name } is not UTF-8 text. Save the f
 editor-file-unreadable = This file cannot be read as text.
 editor-run = Play scenario
 editor-run-title = Close the editor and play this scenario in the playground (Ctrl + Enter)
+editor-run-new = Play as a new run
+editor-run-new-title = Play this scenario, and keep the current run as it is
+editor-changes-run = Playing changes this run, and keeps its earlier version.
+editor-starts-run = Playing starts a new run.
 editor-format = Format
 editor-format-title = Format the scenario source
 editor-save = Save file
@@ -34,9 +43,9 @@ editor-file-empty = { $name } is empty.
 editor-file-is-recording = { $name } is a recording. To watch it, close the editor and drop it on the page.
 editor-replace-question = Replace your unsaved edits with { $name }?
 editor-replace = Replace
-editor-replace-title = Discard the editor's text and show the file
+editor-replace-title = Discard the editor's text and show the other one
 editor-keep = Keep my edits
-editor-keep-title = Do not open the file
+editor-keep-title = Leave the editor's text as it is
 editor-outdated = These are your earlier edits. The run has changed since you made them.
 editor-show-run = Discard edits and show the run
 editor-show-run-title = Replace the editor's text with the current scenario and your actions
@@ -47,6 +56,22 @@ editor-errors =
     }
 editor-help-tutorial = Scenario tutorial.
 editor-help-reference = Language reference.
+
+## Earlier versions
+
+editor-versions = Earlier versions ({ $count })
+editor-current-version = Current version
+editor-this-version = this version
+editor-version-line = line { $number }: { $text }
+editor-version-lacks = without “{ $text }”
+editor-delete-versions = Delete earlier versions
+editor-versions-deleted =
+    { $count ->
+        [one] The earlier version was deleted.
+       *[other] { $count } earlier versions were deleted.
+    }
+editor-restore-versions = Undo
+editor-versions-no-room = There is no room to undo that.
 
 ## The user's captions
 

@@ -120,6 +120,11 @@ properties-warning = warning
 ## Inspector
 
 inspector-title = Selection details
+inspector-name = Server name
+inspector-name-save = Save name
+inspector-name-taken = Server { $number } already has this name.
+inspector-name-too-long = A name can have up to { $limit } characters.
+inspector-number = Server { $number } in scenario lines
 inspector-of-term = index { $index }, term { $term }
 inspector-current-term = Term
 inspector-voted-for = Voted for

@@ -12,6 +12,8 @@ pub enum HistoryStep {
     Actions(Vec<Action>),
     /// A caption was added, changed or removed.
     Caption,
+    /// A server got another name.
+    Rename,
     /// A new cluster replaced the run.
     NewCluster,
     /// A copy of another tab's run replaced the run.
@@ -30,6 +32,7 @@ impl HistoryStep {
         let name = match self {
             HistoryStep::Actions(actions) => return actions_label(actions),
             HistoryStep::Caption => t!("history-caption"),
+            HistoryStep::Rename => t!("history-rename"),
             HistoryStep::NewCluster => t!("command-new-cluster"),
             HistoryStep::OpenInExplore => t!("command-open-in-explore"),
             HistoryStep::Restart => t!("player-start-over"),

@@ -1,8 +1,8 @@
 //! Decides which text the editor opens with, and what is left of it as a draft.
 //!
 //! The run can change between two openings of the editor. If the user has only acted, their new
-//! actions are appended to the draft. After any other change, such as an undo, the draft is shown
-//! as it was, and counts as [outdated](EditSession::is_outdated).
+//! actions are appended to the draft, and if they have named servers, it gets those names. After any
+//! other change, such as an undo, the draft is shown as it was, and counts as [outdated](EditSession::is_outdated).
 //!
 //! ```
 //! use raftworks_view::editor::draft::EditSession;
@@ -15,6 +15,8 @@
 //! ```
 
 use raftworks_scenario::is_saved_action;
+
+use super::rename::with_same_renames;
 
 /// Edits that have not been played yet.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,12 +59,16 @@ impl EditSession {
         if draft.edited == original || draft.edited == session.run_text {
             return session;
         }
-        session.edits.edited = draft.edited;
-        session.edits.is_from_file = draft.is_from_file;
-        match added_actions(&original, &session.run_text) {
-            Some(actions) => append(&mut session.edits.edited, actions),
-            None => session.edits.original = original,
+
+        let renamed = |text: &str| with_same_renames(text, &original, &session.run_text);
+        if let Some(actions) = added_actions(&renamed(&original), &session.run_text) {
+            session.edits.edited = renamed(&draft.edited);
+            append(&mut session.edits.edited, actions);
+        } else {
+            session.edits.edited = draft.edited;
+            session.edits.original = original;
         }
+        session.edits.is_from_file = draft.is_from_file;
         session
     }
 
@@ -95,10 +101,10 @@ impl EditSession {
         self.edits.edited = text;
     }
 
-    /// Records that the next edit replaces the text with that of a file.
-    pub fn open_file(&mut self) {
+    /// Records that the next edit replaces the text with that of a file, or else of a version.
+    pub fn start_over(&mut self, is_from_file: bool) {
         self.edits.original.clone_from(&self.run_text);
-        self.edits.is_from_file = true;
+        self.edits.is_from_file = is_from_file;
     }
 
     /// Records that a file holds the editor's text.

@@ -3,12 +3,12 @@
 use super::EditorView;
 use crate::t;
 
-/// Returns the editor's status line: the number of parse errors, and the first of them or of the
-/// warnings.
+/// Returns the editor's status line: the number of parse errors or warnings, and the first of them.
 pub fn status(view: &EditorView) -> String {
     let errors = &view.errors;
     if let Some(warning) = view.warnings.first() {
-        return t!("editor-warning", warning = warning.text);
+        let count = view.warnings.len();
+        return t!("editor-warning", count, warning = warning.text);
     }
     match &errors[..] {
         [] if view.has_initial_logs => t!("editor-logs-unchecked").to_owned(),

@@ -6,12 +6,14 @@
 //! - `draft`: the text that the editor opens with.
 //! - `file`: the name of a saved file.
 //! - `labels`: status messages and help text.
-//! - `version`: whether an edited text is a new version of its run, or another piece of work.
+//! - `rename`: the line that names a server.
+//! - `version`: whether an edited text is a new version of its run, and how versions differ.
 //! - `take_over` and `unreached`: the warnings about steps that will not run, from their `timing`.
 
 pub mod draft;
 pub mod file;
 pub mod labels;
+pub mod rename;
 mod take_over;
 mod timing;
 mod unreached;
@@ -30,7 +32,7 @@ const MAX_COMPLETIONS: usize = 24;
 pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
-    /// The probable slips in a text that has no errors.
+    /// The probable slips in a text that has no errors, in the order of the text.
     pub warnings: Vec<EditorWarning>,
     /// Whether the text is valid and gives initial logs, which the parser checks only in part.
     pub has_initial_logs: bool,
@@ -84,10 +86,11 @@ impl Segment {
 /// ```
 pub fn editor(text: &str) -> EditorView {
     let parsed = Scenario::parse(text);
-    let (errors, warnings) = match &parsed {
+    let (errors, mut warnings) = match &parsed {
         Ok(scenario) => (Vec::new(), warnings_about(text, scenario)),
         Err(_) => (Scenario::check(text), Vec::new()),
     };
+    warnings.sort_by_key(|warning| (warning.line, warning.column));
     let has_initial_logs = parsed.is_ok_and(|scenario| !scenario.cluster.logs.is_empty());
 
     let first_column = |line: u32| match errors.iter().find(|error| error.line == line) {
@@ -181,12 +184,12 @@ fn token_len(rest: &str) -> usize {
     end.unwrap_or(rest.len())
 }
 
-/// Returns the start and end of the token that `error` refers to, in UTF-16 code units.
-pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
+/// Returns the start and end of the token at a 1-based `line` and `column`, in UTF-16 code units.
+pub fn token_range_utf16(text: &str, line: u32, column: u32) -> (u32, u32) {
     let mut lines = text.split_inclusive('\n');
-    let before: String = lines.by_ref().take(error.line as usize - 1).collect();
+    let before: String = lines.by_ref().take(line as usize - 1).collect();
     let line = lines.next().unwrap_or_default().trim_end_matches('\n');
-    let Range { start, end } = token_range(line, error.column);
+    let Range { start, end } = token_range(line, column);
 
     let units = |text: &str| text.encode_utf16().count() as u32;
     let from = units(&before) + units(&line[..start]);
@@ -273,7 +276,10 @@ mod tests {
         let text = "title \"\u{1f600}\"\nabout \"\u{1f600}\" x\n";
         let errors = Scenario::check(text);
         // The stray `x` is at offset 22, and the first emoji ends at offset 9.
-        assert_eq!(error_range_utf16(text, &errors[0]), (22, 23));
+        assert_eq!(
+            token_range_utf16(text, errors[0].line, errors[0].column),
+            (22, 23)
+        );
         assert_eq!(text_before(text, 9), "title \"\u{1f600}");
         assert_eq!(text_before(text, 0), "");
         assert_eq!(text_before(text, 99), text);

@@ -6,7 +6,7 @@ use raftworks_view::t;
 use web_sys::{File, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-use super::state::{EditorState, OpenedFile};
+use super::state::{EditorState, Replacement};
 use crate::components::button;
 use crate::dialogs::open_file;
 use crate::dialogs::run_file::save_scenario;
@@ -60,20 +60,20 @@ pub(super) fn use_dropped_file(state: &EditorState, dropped: Option<&File>) {
     });
 }
 
-/// Asks whether a file may replace the user's edits, if one is waiting.
+/// Asks whether a file or a version may replace the user's edits, if one is waiting.
 pub(super) fn replace_question(state: &EditorState) -> Html {
-    let Some(file) = (*state.waiting_file).clone() else {
+    let Some(file) = (*state.waiting).clone() else {
         return Html::default();
     };
     let name = file.name.clone();
 
     let replace = {
         let state = state.clone();
-        Callback::from(move |()| show(&state, &file))
+        Callback::from(move |()| state.show(&file))
     };
     let state = state.clone();
     let keep = Callback::from(move |()| {
-        state.waiting_file.set(None);
+        state.waiting.set(None);
         state.focus();
     });
     html! { <ReplaceQuestion {name} {replace} {keep} /> }
@@ -111,34 +111,18 @@ fn ReplaceQuestion(props: &ReplaceQuestionProps) -> Html {
     }
 }
 
-/// Shows `file` in the editor, but asks first if that would lose edits.
 async fn open(state: EditorState, file: File) {
-    let opened = match read(&file).await {
-        Ok(opened) => opened,
+    match read(&file).await {
+        Ok(opened) => state.offer(opened),
         Err(message) => {
-            state.waiting_file.set(None);
-            return state.error_message.set(Some(message));
+            state.waiting.set(None);
+            state.error_message.set(Some(message));
         }
-    };
-
-    let loses_edits = state.session.borrow().loses_edits_to(&opened.text);
-    if loses_edits {
-        state.error_message.set(None);
-        state.waiting_file.set(Some(opened));
-    } else {
-        show(&state, &opened);
     }
 }
 
-fn show(state: &EditorState, file: &OpenedFile) {
-    state.waiting_file.set(None);
-    state.session.borrow_mut().open_file();
-    state.replace_all(&file.text);
-    state.session.borrow_mut().mark_saved();
-}
-
 /// Reads a file for the editor, which can show a scenario with errors too.
-async fn read(file: &File) -> Result<OpenedFile, String> {
+async fn read(file: &File) -> Result<Replacement, String> {
     let name = file.name();
     let text = open_file::read(file).await?;
     if Recording::is_recording(&text) {
@@ -146,5 +130,9 @@ async fn read(file: &File) -> Result<OpenedFile, String> {
     }
 
     let text = text.into();
-    Ok(OpenedFile { name, text })
+    Ok(Replacement {
+        name,
+        text,
+        is_file: true,
+    })
 }

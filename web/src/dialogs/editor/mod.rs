@@ -2,15 +2,16 @@
 //! simulation run.
 //!
 //! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
-//! error list and the action buttons. Parsing and formatting are left to the simulator.
+//! error list, the action buttons and the earlier versions. Parsing and formatting are left to the simulator.
 
 mod files;
 mod marks;
 mod state;
+mod versions;
 
 use std::rc::Rc;
 
-use raftworks_scenario::format;
+use raftworks_scenario::{ParseError, format};
 use raftworks_view::editor::{EditorView, completions, editor, labels};
 use raftworks_view::t;
 use yew::prelude::*;
@@ -18,6 +19,7 @@ use yew::prelude::*;
 use self::files::{open_button, replace_question, save_button, use_dropped_file};
 use self::marks::Marks;
 use self::state::{Contents, EditorState, use_editor_state};
+use self::versions::use_version_list;
 use crate::components::{button, button_if};
 use crate::platform::{self, label_id};
 use crate::player::Player;
@@ -49,7 +51,14 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     use_dropped_file(&state, props.dropped.as_ref());
     let view = use_memo(Rc::clone(&state.contents.text), |text| editor(text));
     let announcement = use_announcement(&view);
-    let run = on_run(&state, props);
+    let run = on_run(&state, props, Player::play_draft);
+    let run_as_new = on_run(&state, props, Player::play_draft_as_new_run);
+    let draft = (
+        Rc::clone(&state.contents.text),
+        state.session.borrow().draft(),
+    );
+    let changes_run = *use_memo(draft, |(text, _)| props.player.is_new_version(text));
+    let versions = use_version_list(&state);
 
     html! {
         <div class="editor">
@@ -79,7 +88,19 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }
                 { replace_question(&state) }
             </div>
-            { action_buttons(&state, &view, run) }
+            <p class="quiet editor-effect" data-part="play-effect">
+                if view.errors.is_empty() {
+                    { if changes_run { t!("editor-changes-run") } else { t!("editor-starts-run") } }
+                }
+            </p>
+            <div class="actions">
+                { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
+                { button_if(changes_run, t!("editor-run-new"), "run-as-new", t!("editor-run-new-title"), run_as_new) }
+                { format_button(&state, &view) }
+                { save_button(&state) }
+                { open_button(&state) }
+            </div>
+            { versions }
         </div>
     }
 }
@@ -96,18 +117,22 @@ fn outdated_notice(state: &EditorState) -> Html {
     }
 }
 
-fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
+fn on_run(
+    state: &EditorState,
+    props: &EditorProps,
+    play: fn(&Player, &str) -> Result<(), ParseError>,
+) -> Callback<()> {
     let state = state.clone();
     let player = props.player.clone();
     let close = props.close.clone();
 
-    Callback::from(move |()| match player.play_draft(&state.text()) {
+    Callback::from(move |()| match play(&player, &state.text()) {
         Ok(()) => {
             player.autoplay();
             close.emit(());
         }
         Err(error) => {
-            state.select_error(&error);
+            state.select(error.line, error.column);
             state.error_message.set(Some(error.to_string()));
         }
     })
@@ -206,28 +231,23 @@ fn completion_list(state: &EditorState) -> Html {
     }
 }
 
-/// Renders the error list. Clicking an error selects its span in the text.
+/// Renders the errors, or else the warnings.
 fn error_list(state: &EditorState, view: &EditorView) -> Html {
-    let count = view.errors.len();
+    let errors = view.errors.iter();
+    let errors = errors.map(|error| error_item(state, error.line, error.column, error.to_string()));
+    let warnings = view.warnings.iter();
+    let warnings =
+        warnings.map(|slip| error_item(state, slip.line, slip.column, slip.text.clone()));
+    let count = errors.len() + warnings.len();
+
     html! {
         <ul class="editor-errors" data-part="editor-errors">
             if !view.warnings.is_empty() {
-                <li>{ labels::status(view) }</li>
+                <li>{ t!("editor-check") }</li>
             } else if count == 0 {
                 <li class="holds">{ "\u{2713} " }{ labels::status(view) }</li>
             }
-            { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {
-                let state = state.clone();
-                let clicked = error.clone();
-                let onclick = Callback::from(move |_: MouseEvent| state.select_error(&clicked));
-                html! {
-                    <li key={error.line}>
-                        <button type="button" class="bare" {onclick}>
-                            { error.to_string() }
-                        </button>
-                    </li>
-                }
-            }) }
+            { for errors.chain(warnings).take(MAX_LISTED_ERRORS) }
             if count > MAX_LISTED_ERRORS {
                 <li class="quiet">{ t!("editor-more-errors", count = count - MAX_LISTED_ERRORS) }</li>
             }
@@ -235,27 +255,24 @@ fn error_list(state: &EditorState, view: &EditorView) -> Html {
     }
 }
 
-fn action_buttons(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
-    let reformat = {
-        let state = state.clone();
-        Callback::from(move |()| match format(&state.text()) {
-            Ok(formatted) => state.replace_all(&formatted),
-            Err(error) => state.select_error(&error),
-        })
-    };
+/// Renders an error or a warning. Clicking it selects its span in the text.
+fn error_item(state: &EditorState, line: u32, column: u32, message: String) -> Html {
+    let state = state.clone();
+    let onclick = move |_: MouseEvent| state.select(line, column);
+    html! { <li><button type="button" class="bare" {onclick}>{ message }</button></li> }
+}
 
-    html! {
-        <div class="actions">
-            { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
-            { button_if(
-                view.errors.is_empty(),
-                t!("editor-format"),
-                "format-text",
-                t!("editor-format-title"),
-                reformat,
-            ) }
-            { save_button(state) }
-            { open_button(state) }
-        </div>
-    }
+fn format_button(state: &EditorState, view: &EditorView) -> Html {
+    let state = state.clone();
+    let reformat = Callback::from(move |()| match format(&state.text()) {
+        Ok(formatted) => state.replace_all(&formatted),
+        Err(error) => state.select(error.line, error.column),
+    });
+    button_if(
+        view.errors.is_empty(),
+        t!("editor-format"),
+        "format-text",
+        t!("editor-format-title"),
+        reformat,
+    )
 }

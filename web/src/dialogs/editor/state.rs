@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_scenario::ParseError;
 use raftworks_view::editor::draft::EditSession;
-use raftworks_view::editor::{completion_suffix, completions, error_range_utf16};
+use raftworks_view::editor::version::Version;
+use raftworks_view::editor::{completion_suffix, completions, token_range_utf16};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -25,10 +25,10 @@ pub(super) struct EditorState {
     pub(super) error_message: UseStateHandle<Option<String>>,
     /// Whether the text is a draft for a run that has since changed.
     pub(super) is_outdated: UseStateHandle<bool>,
-    /// A file that waits for the user's permission to replace their edits.
-    pub(super) waiting_file: UseStateHandle<Option<OpenedFile>>,
+    /// A text that waits for the user's permission to replace their edits.
+    pub(super) waiting: UseStateHandle<Option<Replacement>>,
     pub(super) session: Rc<RefCell<EditSession>>,
-    player: Player,
+    pub(super) player: Player,
 }
 
 /// The contents of the text area, as of the last [`EditorState::sync`].
@@ -39,11 +39,12 @@ pub(super) struct Contents {
     pub(super) cursor: u32,
 }
 
-/// A file that the user has selected or dropped.
+/// A file or a version that the user has chosen to open.
 #[derive(Clone, PartialEq)]
-pub(super) struct OpenedFile {
+pub(super) struct Replacement {
     pub(super) name: String,
     pub(super) text: Rc<str>,
+    pub(super) is_file: bool,
 }
 
 /// Creates the editor's state, and fills the text area with the draft or the run.
@@ -58,7 +59,7 @@ pub(super) fn use_editor_state(player: &Player) -> EditorState {
         }),
         error_message: use_state_eq(|| None),
         is_outdated: use_state_eq(|| session.borrow().is_outdated()),
-        waiting_file: use_state_eq(|| None),
+        waiting: use_state_eq(|| None),
         session: Rc::clone(&session),
         player: player.clone(),
     };
@@ -153,9 +154,32 @@ impl EditorState {
         self.replace_all(&text);
     }
 
-    pub(super) fn select_error(&self, error: &ParseError) {
+    /// Shows `replacement`, but asks first if that would lose edits.
+    pub(super) fn offer(&self, replacement: Replacement) {
+        let text = self.text();
+        let loses_edits = self.session.borrow().loses_edits_to(&replacement.text);
+        let is_kept = |version: &Version| version.text == text;
+        if loses_edits && !self.player.earlier_versions().iter().any(is_kept) {
+            self.error_message.set(None);
+            self.waiting.set(Some(replacement));
+        } else {
+            self.show(&replacement);
+        }
+    }
+
+    pub(super) fn show(&self, replacement: &Replacement) {
+        self.waiting.set(None);
+        self.session.borrow_mut().start_over(replacement.is_file);
+        self.replace_all(&replacement.text);
+        if replacement.is_file {
+            self.session.borrow_mut().mark_saved();
+        }
+    }
+
+    /// Selects the token at a 1-based `line` and `column`.
+    pub(super) fn select(&self, line: u32, column: u32) {
         if let Some(area) = self.area() {
-            let (from, to) = error_range_utf16(&area.value(), error);
+            let (from, to) = token_range_utf16(&area.value(), line, column);
             let _ = area.focus();
             let _ = area.set_selection_range(from, to);
             self.sync();

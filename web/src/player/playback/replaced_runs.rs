@@ -82,6 +82,7 @@ impl Playback {
             && self.undone.is_empty()
             && self.caption_history.is_empty()
             && self.run.captions().is_empty()
+            && self.work.renames.is_empty()
     }
 
     /// Replaces the run and its branches. If there is a `step`, the user can undo it.
@@ -109,7 +110,8 @@ impl Playback {
     /// Replaces the run with a new version of it, which takes its place among the saved runs.
     pub(in crate::player) fn replace_in_place(&mut self, new: NewRun) {
         let mut entry = Entry::new();
-        self.entry.hand_over_to(&mut entry);
+        let document = self.document();
+        self.entry.hand_over_to(&mut entry, document);
         self.replace(new, Some(HistoryStep::Edit));
         self.entry = entry;
     }
@@ -129,7 +131,8 @@ impl Playback {
     /// Returns to the run whose opening was undone, if any.
     pub(super) fn redo_replacement(&mut self) {
         if let Some(mut later) = self.replaced.later.pop() {
-            if self.work.draft.is_none() {
+            // A version has neither a draft nor other branches.
+            if self.work.draft.is_none() && self.work.tree.branches().count() == 1 {
                 self.hand_entry_to(&mut later);
             }
             let current = self.swap_run(later);
@@ -140,7 +143,8 @@ impl Playback {
     /// Lets `other` take this run's place among the saved runs, if one edit lies between the two.
     fn hand_entry_to(&mut self, other: &mut ReplacedRun) {
         if other.step == HistoryStep::Edit && other.run.entry.key == self.entry.key {
-            self.entry.hand_over_to(&mut other.run.entry);
+            let document = self.document();
+            self.entry.hand_over_to(&mut other.run.entry, document);
         }
     }
 

@@ -3,7 +3,9 @@
 //! A step of the history is either the actions of one command, such as crashing a server, or the
 //! replacement of Explore's whole run. Actions are undone by removing them from the run, and each
 //! branch has its own redo stack for them. For the others, see `replaced_runs`. The edit of a
-//! caption is a step too: see `captions`.
+//! caption and the rename of a server are steps too: see `captions` and `renames`.
+
+mod renames;
 
 use raftworks_scenario::RunAction;
 use raftworks_view::app::history::HistoryStep;
@@ -15,6 +17,9 @@ use super::{Playback, Position};
 impl Playback {
     /// Returns the step that [`Playback::undo`] would undo.
     pub fn undo_step(&self) -> Option<HistoryStep> {
+        if self.undoes_rename() {
+            return Some(HistoryStep::Rename);
+        }
         if self.undoes_caption() {
             return Some(HistoryStep::Caption);
         }
@@ -24,6 +29,9 @@ impl Playback {
 
     /// Returns the step that [`Playback::redo`] would redo.
     pub fn redo_step(&self) -> Option<HistoryStep> {
+        if self.redoes_rename() {
+            return Some(HistoryStep::Rename);
+        }
         if self.redoes_caption() {
             return Some(HistoryStep::Caption);
         }
@@ -36,6 +44,10 @@ impl Playback {
     ///
     /// If actions or captions follow it, the original run is kept in a separate branch.
     pub fn undo(&mut self) {
+        // A rename does not depend on the playhead, so a replay keeps heading for its bookmark.
+        if self.undoes_rename() {
+            return self.undo_rename();
+        }
         self.cancel_restoring();
         if self.undoes_caption() {
             return self.undo_caption();
@@ -80,6 +92,9 @@ impl Playback {
 
     /// Reapplies the most recently undone step, at its original position.
     pub fn redo(&mut self) {
+        if self.redoes_rename() {
+            return self.redo_rename();
+        }
         self.cancel_restoring();
         if self.redoes_caption() {
             return self.redo_caption();
@@ -142,6 +157,7 @@ impl Playback {
     pub(super) fn clear_redo(&mut self) {
         self.undone.clear();
         self.caption_history.redo.clear();
+        self.work.renames.redo.clear();
         self.replaced.clear_later();
     }
 }

@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use raftworks_view::app::document::{EncodedDocument, RunDocument};
 
+use super::header::SavedRun;
 use crate::platform;
 
 /// A browser tab's record of the saved copy of a run.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, Debug)]
 pub(in crate::player) struct Entry {
     /// Identifies the run in the browser's history. Unlike `key`, it stays when the run is copied.
     pub(in crate::player) id: u64,
@@ -20,6 +21,10 @@ pub(in crate::player) struct Entry {
     pub(super) role: Role,
     /// The document that this tab last wrote.
     pub(super) written: Option<Rc<EncodedDocument>>,
+    /// The saved run as this tab last saw it, for the case that another tab deletes it.
+    pub(super) seen: Option<Rc<SavedRun>>,
+    /// The versions that have been replaced, until a save adds them to the stored ones.
+    pub(in crate::player) replaced: Vec<RunDocument>,
 }
 
 /// The relation of a run to the revision in its [`Entry`].
@@ -31,6 +36,8 @@ pub(super) enum Role {
     Author,
     /// Another version of the run has taken its place, so it is saved only if it changes.
     Superseded,
+    /// It is not saved yet, and gets an entry of its own although another has the same text.
+    Duplicate,
 }
 
 impl Entry {
@@ -47,7 +54,14 @@ impl Entry {
             revision,
             role: Role::Reader,
             written: None,
+            seen: None,
+            replaced: Vec::new(),
         }
+    }
+
+    /// Keeps a new run out of an entry that has the same text.
+    pub(in crate::player) fn mark_duplicate(&mut self) {
+        self.role = Role::Duplicate;
     }
 
     /// Returns the key of the saved run that stands for this one, if there is any.
@@ -55,13 +69,19 @@ impl Entry {
         (self.revision.is_some() && self.role != Role::Superseded).then_some(self.key)
     }
 
-    /// Lets another version of the run overwrite the saved copy, if this one stands for it.
-    pub(in crate::player) fn hand_over_to(&mut self, successor: &mut Entry) {
+    /// Lets another version of the run overwrite the saved copy, if this one stands for it. The
+    /// entry then keeps this one, which is `document`, as an earlier version.
+    pub(in crate::player) fn hand_over_to(&mut self, successor: &mut Entry, document: RunDocument) {
         if self.role == Role::Superseded {
             return;
         }
+
+        let mut replaced = std::mem::take(&mut successor.replaced);
+        replaced.append(&mut self.replaced);
+        replaced.push(document);
         *successor = Entry {
             id: successor.id,
+            replaced,
             ..self.clone()
         };
         self.revision = None;
@@ -72,6 +92,7 @@ impl Entry {
     pub(super) fn detach(&mut self) {
         *self = Entry {
             id: self.id,
+            replaced: std::mem::take(&mut self.replaced),
             ..Entry::new()
         };
     }

@@ -1,9 +1,10 @@
 //! The header of a saved run, which is all that the list and the limit on size need of it.
 //!
-//! A stored value is the header, a space, and the [document](RunDocument):
+//! A stored value is the header, the [document](RunDocument) and any
+//! [earlier versions](super::versions), separated by spaces:
 //!
 //! ```text
-//! title=My+cluster&name=Friday&summary=Heal+at+2+s&changed=1799150000000&revision=93 run=3&…
+//! title=My+cluster&name=Friday&summary=Heal+at+2+s&changed=1799150000000&revision=93 run=4&…
 //! ```
 
 use std::rc::Rc;
@@ -87,8 +88,8 @@ impl Header {
 }
 
 impl SavedRun {
-    /// Joins a header and the text of a document.
-    pub(super) fn new(header: Header, document: &str) -> SavedRun {
+    /// Joins a header, the text of a document and that of its earlier versions.
+    pub(super) fn new(header: Header, document: &str, versions: &str) -> SavedRun {
         let number = |number: Option<u64>| number.map_or(String::new(), |n| n.to_string());
         let mut fields = vec![
             ("title", header.title),
@@ -100,7 +101,16 @@ impl SavedRun {
             ("revision", number(header.revision)),
         ];
         fields.retain(|(_, value)| !value.is_empty());
-        SavedRun::parse(header.key, &[&query(&fields), document].join(" "))
+        let text = [&query(&fields), document, versions].join(" ");
+        SavedRun::parse(header.key, text.trim_end())
+    }
+
+    pub(super) fn with_header(&self, header: Header) -> SavedRun {
+        SavedRun::new(header, self.document_text(), self.versions_text())
+    }
+
+    pub(super) fn with_versions(&self, versions: &str) -> SavedRun {
+        SavedRun::new(self.header.clone(), self.document_text(), versions)
     }
 
     /// Reads as much of the header as is there.
@@ -129,8 +139,12 @@ impl SavedRun {
         RunDocument::decode(self.document_text())
     }
 
-    pub(super) fn document_text(&self) -> &str {
-        self.text.split_once(' ').unwrap_or_default().1
+    pub(super) fn versions_text(&self) -> &str {
+        self.text.splitn(3, ' ').nth(2).unwrap_or_default()
+    }
+
+    fn document_text(&self) -> &str {
+        self.text.split(' ').nth(1).unwrap_or_default()
     }
 }
 

@@ -69,8 +69,10 @@ impl Player {
                 challenge: String::new(),
                 ..run.header.clone()
             };
-            saver.store.put(&SavedRun::new(header, run.document_text()))
+            saver.store.put(&run.with_header(header))
         });
+        // The open run remembers its name, in case another browser tab deletes it.
+        self.save();
         result.unwrap_or(Ok(()))
     }
 
@@ -104,7 +106,7 @@ impl Player {
             challenge: String::new(),
             ..run.header.clone()
         };
-        let kept = SavedRun::new(header, run.document_text());
+        let kept = run.with_header(header);
         self.with_keeper(|keeper| keeper.saver.put_back(&kept));
     }
 }

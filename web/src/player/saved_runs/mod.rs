@@ -10,6 +10,7 @@
 //! - `store`, `header`: the saved runs in local storage, and the description of each.
 //! - `saver`, `entry`: the rules by which one of several browser tabs writes them.
 //! - `list`, `alerts`: renaming and deleting; the runs that are not saved.
+//! - `versions`, `version_list`: the texts that a run has had; listing and deleting them.
 //! - `session`: the runs of this browser tab.
 //! - `reopen`: the ways back to a run, from the list or the browser's history.
 //! - `draft`: the editor's draft.
@@ -29,6 +30,8 @@ mod session;
 mod store;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod tests;
+mod version_list;
+mod versions;
 
 use std::rc::Rc;
 

@@ -102,7 +102,7 @@ impl Player {
             // A run of an earlier format gets another revision, although the user has not changed it.
             let mut run = OpenRun::new(document, Entry::saved(key, saved.header.revision));
             if saved.header.is_readable() {
-                saver.save_playhead(&mut run, saved.header);
+                saver.save_playhead(&mut run, &saved);
             }
             Some(run)
         });

@@ -6,10 +6,12 @@
 //!
 //! ```text
 //! page SPEED HISTORY_STATE FRAGMENT
-//! earlier STEP IS_CHALLENGE ID KEY REVISION ROLE DOCUMENT
-//! explore 0 0 ID KEY REVISION ROLE DOCUMENT
+//! earlier STEP IS_CHALLENGE ID KEY REVISION ROLE DOCUMENTS
+//! explore 0 0 ID KEY REVISION ROLE DOCUMENTS
 //! alert LOSS KEY SAVED_RUN
 //! ```
+//!
+//! The first document is the run, and any others are versions that have found no room yet.
 //!
 //! A session ends with its tab, so this format can change freely.
 
@@ -41,7 +43,12 @@ const LOSSES: [Loss; 5] = [
     Loss::NotSaved(NoRoom::Browser),
     Loss::Damaged,
 ];
-const ROLES: [Role; 3] = [Role::Reader, Role::Author, Role::Superseded];
+const ROLES: [Role; 4] = [
+    Role::Reader,
+    Role::Author,
+    Role::Superseded,
+    Role::Duplicate,
+];
 
 /// A session that has been read.
 #[derive(Default)]
@@ -96,7 +103,12 @@ impl Session {
         let mut entry = Entry::saved(number()?, Some(number()?).filter(|&revision| revision != 0));
         entry.id = id;
         entry.role = *ROLES.get(number()? as usize)?;
-        let run = OpenRun::new(RunDocument::decode(rest)?, entry);
+        let mut documents = rest.split(' ');
+        let document = RunDocument::decode(documents.next()?)?;
+        for replaced in documents {
+            entry.replaced.push(RunDocument::decode(replaced)?);
+        }
+        let run = OpenRun::new(document, entry);
 
         let step = STEPS.get(index)?.clone();
         let replaced = match kind {
@@ -150,7 +162,11 @@ impl SessionText {
         let role = ROLES.iter().position(|&role| role == run.entry.role);
         let role = role.unwrap_or_default() as u64;
         let numbers = [step, is_challenge, id, key, revision, role];
-        self.add_line(kind, &numbers, &run.encoded().text);
+        let mut documents = run.encoded().text.clone();
+        for replaced in &run.entry.replaced {
+            documents.extend([" ", &replaced.encode().text]);
+        }
+        self.add_line(kind, &numbers, &documents);
     }
 
     fn add_line(&mut self, kind: &str, numbers: &[u64], text: &str) {

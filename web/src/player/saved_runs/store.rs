@@ -85,11 +85,15 @@ impl Store {
         has_changed
     }
 
+    pub(super) fn now_ms(&self) -> u64 {
+        (self.now_ms)()
+    }
+
     /// Returns a time for a change that makes its run the most recent, even if the clock was set
     /// back.
     pub(super) fn next_change_ms(&self) -> u64 {
         let latest_ms = self.list().first().map_or(0, |run| run.changed_ms);
-        (self.now_ms)().max(latest_ms.saturating_add(1))
+        self.now_ms().max(latest_ms.saturating_add(1))
     }
 
     /// Writes new work. If it does not fit, nothing changes.

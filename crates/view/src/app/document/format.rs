@@ -4,7 +4,7 @@
 //! user is in it:
 //!
 //! ```text
-//! run=3&scenario=leader-crash&seed=11&title=A+crash&own=0&inherited=0
+//! run=4&scenario=leader-crash&seed=11&title=A+crash&own=0&inherited=0
 //! &branch=0&name=&actions=0&do=812+at+1s+crash+1&do=900+at+2s+heal&undone=0&captions=0
 //! &branch=1&name=Heal&parent=0&forked=1500000&actions=1&do=850+at+1500ms+heal&undone=0&captions=0
 //! &end=1&current=1&played=930&played=880&at=880&time=1600000&motion=1&end=1
@@ -21,7 +21,11 @@
 //! &captions=1&kept=2&say=at+1s+event+812+caption+%22Now%22&edits=2&undo=0&index=2&removes=1&said=0
 //! ```
 //!
-//! Version 2 lacks `kept`, `edits`, `said`, `file` and `won`. Version 1 also lacks `captions`.
+//! Each rename of a server that Undo (`renamed`) or Redo (`unnamed`) would apply has its mark and its
+//! scenario: `&renamed=813&edits=0&text=servers+3`.
+//!
+//! Version 3 lacks the renames. Version 2 also lacks `kept`, `edits`, `said`, `file` and `won`, and
+//! version 1 `captions`.
 //!
 //! Users keep these documents. A change of the format needs a new version, a reader for the earlier
 //! ones, and a fixture.
@@ -34,7 +38,10 @@ use form_urlencoded::Serializer;
 use raftworks_scenario::{Run, RunAction, RunCaption, parse_run_action, parse_run_caption};
 use raftworks_sim::{Digest, Time};
 
-use super::{Bookmark, BranchState, CaptionEdit, CaptionHistory, Motion, RunDocument, Work};
+use super::{
+    Bookmark, BranchState, CaptionEdit, CaptionHistory, HistoryMark, Motion, Rename, RenameHistory,
+    RunDocument, Work,
+};
 use crate::app::branches::{Branch, BranchTree, Fork};
 use crate::app::share_link::{Provenance, ScenarioSource};
 use crate::editor::draft::Edits;
@@ -42,7 +49,7 @@ use crate::scenarios;
 use crate::timeline::Position;
 
 /// The format version that is written.
-const VERSION: u64 = 3;
+const VERSION: u64 = 4;
 /// Each motion is stored as its index here.
 const MOTIONS: [Motion; 3] = [Motion::Playing, Motion::Paused, Motion::Idle];
 
@@ -89,10 +96,7 @@ impl RunDocument {
             _ => return None,
         };
 
-        let source = match fields.text("scenario") {
-            Some(key) => ScenarioSource::BuiltIn(scenarios::find(&key)?.key),
-            None => ScenarioSource::Text(fields.text("text")?),
-        };
+        let source = fields.source()?;
         let seed = fields.number("seed")?;
         let title = fields.text("title")?;
         let is_own_text = fields.number("own")? == 1;
@@ -102,6 +106,10 @@ impl RunDocument {
             edited,
             is_from_file: fields.number("file") == Some(1),
         });
+        let renames = RenameHistory {
+            undo: fields.renames("renamed")?,
+            redo: fields.renames("unnamed")?,
+        };
         let inherited = fields.actions("inherited", &[])?;
 
         let mut groups = Vec::new();
@@ -141,6 +149,7 @@ impl RunDocument {
             inherited: start.actions,
             groups,
             draft,
+            renames,
         };
         Some(RunDocument {
             work,
@@ -160,12 +169,10 @@ impl RunDocument {
             inherited,
             groups,
             draft,
+            renames,
         } = &self.work;
 
-        match source {
-            ScenarioSource::BuiltIn(key) => fields.add("scenario", key),
-            ScenarioSource::Text(text) => fields.add("text", text),
-        }
+        fields.add_source(source);
         fields.add("seed", &self.seed);
         fields.add("title", title);
         fields.add("own", &u64::from(*is_own_text));
@@ -174,6 +181,8 @@ impl RunDocument {
             fields.add("draft", &draft.edited);
             fields.add("file", &u64::from(draft.is_from_file));
         }
+        fields.add_renames("renamed", &renames.undo);
+        fields.add_renames("unnamed", &renames.redo);
         fields.add_actions("inherited", inherited, &[]);
         for group in groups {
             fields.add_actions("group", group, &[]);
@@ -353,6 +362,21 @@ impl Writer {
         &items[shared..]
     }
 
+    fn add_source(&mut self, source: &ScenarioSource) {
+        match source {
+            ScenarioSource::BuiltIn(key) => self.add("scenario", key),
+            ScenarioSource::Text(text) => self.add("text", text),
+        }
+    }
+
+    fn add_renames(&mut self, name: &str, renames: &[Rename]) {
+        for Rename { source, mark } in renames {
+            self.add(name, &mark.end_of_actions);
+            self.add("edits", &mark.caption_edits);
+            self.add_source(source);
+        }
+    }
+
     fn add_actions(&mut self, name: &str, actions: &[RunAction], previous: &[RunAction]) {
         for action in self.add_shared(name, actions, previous) {
             self.add("do", action);
@@ -409,6 +433,26 @@ impl Reader {
     fn id(&mut self, name: &str) -> Option<u32> {
         let number = u32::try_from(self.number(name)?).ok()?;
         (number <= u32::MAX / 2).then_some(number)
+    }
+
+    fn source(&mut self) -> Option<ScenarioSource> {
+        Some(match self.text("scenario") {
+            Some(key) => ScenarioSource::BuiltIn(scenarios::find(&key)?.key),
+            None => ScenarioSource::Text(self.text("text")?),
+        })
+    }
+
+    fn renames(&mut self, name: &str) -> Option<Vec<Rename>> {
+        let mut renames = Vec::new();
+        while self.is_next(name) {
+            let mark = HistoryMark {
+                end_of_actions: self.number(name)?,
+                caption_edits: self.number("edits")?,
+            };
+            let source = self.source()?;
+            renames.push(Rename { source, mark });
+        }
+        Some(renames)
     }
 
     fn actions(&mut self, name: &str, previous: &[RunAction]) -> Option<Vec<RunAction>> {

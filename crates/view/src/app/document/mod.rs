@@ -7,14 +7,17 @@
 
 mod caption_history;
 mod format;
+mod renames;
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 pub use caption_history::{CaptionEdit, CaptionHistory};
 pub use format::EncodedDocument;
+use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{Run, RunAction, RunCaption, Scenario};
 use raftworks_sim::Action;
+pub use renames::{HistoryMark, Rename, RenameHistory};
 
 use crate::app::branches::BranchTree;
 use crate::app::share_link::{Provenance, ScenarioSource};
@@ -54,6 +57,8 @@ pub struct Work {
     pub groups: Vec<Vec<RunAction>>,
     /// The editor's changes that have not been played.
     pub draft: Option<Edits>,
+    /// The undo and redo stacks of the servers' names.
+    pub renames: RenameHistory,
 }
 
 /// One history of a run.
@@ -137,6 +142,11 @@ impl RunDocument {
         Some(run.with_event_index().with_captions(captions))
     }
 
+    /// Returns the current branch as a scenario: its text, followed by the user's actions.
+    pub fn text(&self) -> Option<String> {
+        Some(as_scenario(self.work.source.text(), &self.run()?))
+    }
+
     /// Returns whether the user has made anything here that they could lose.
     pub fn has_work(&self) -> bool {
         self.work.draft.is_some() || self.has_work_besides_draft()
@@ -146,6 +156,7 @@ impl RunDocument {
     pub fn has_work_besides_draft(&self) -> bool {
         self.work.is_own_text
             || self.work.tree.all().len() > 1
+            || !self.work.renames.is_empty()
             || !self.branch.undone.is_empty()
             || !self.branch.caption_history.is_empty()
             || self.branch.actions != self.work.inherited
@@ -189,6 +200,7 @@ impl Work {
             inherited: Vec::new(),
             groups: Vec::new(),
             draft: None,
+            renames: RenameHistory::default(),
         }
     }
 

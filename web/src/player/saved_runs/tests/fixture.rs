@@ -5,6 +5,7 @@ use crate::player::Playback;
 
 const FORMAT_1: &str = include_str!("../../../../../fixtures/saved-run-1/local-storage.json");
 const FORMAT_3: &str = include_str!("../../../../../fixtures/saved-run-3/local-storage.json");
+const FORMAT_4: &str = include_str!("../../../../../fixtures/saved-run-4/local-storage.json");
 
 fn with_storage(json: &str) -> BrowserTab {
     let local = Memory::new();
@@ -80,4 +81,28 @@ fn the_saved_runs_of_format_3_open_whole() {
     tab.update(Playback::undo);
     tab.update(Playback::undo);
     assert!(tab.captions().is_empty());
+}
+
+#[test]
+fn the_saved_run_of_format_4_opens_whole() {
+    let tab = with_storage(FORMAT_4);
+    assert_eq!(tab.player.saved_runs()[0].name, "Friday’s talk");
+    tab.open_saved(0);
+    assert_eq!(tab.player.notice(), None);
+
+    let versions = tab.versions();
+    let first = "title \"Zürich & 100%\"\nservers 3\nuntil 5s\n";
+    assert!(versions[0].starts_with(first) && versions[0].ends_with(" crash 1\n"));
+    assert_eq!(versions[1], versions[0].replace("servers 3", "servers 5"));
+    assert_eq!(versions[2], versions[1].replace("5s\n", "5s\nloss 1%\n"));
+    assert!(versions.len() == 4 && versions[3].contains("Bern"));
+
+    let names = || [1, 2].map(|server| tab.server_name(server));
+    assert_eq!(names(), ["Oslo", "S2"]);
+    tab.update(Playback::redo);
+    assert_eq!(names(), ["Oslo", "Bern"]);
+    for _ in 0..3 {
+        tab.update(Playback::undo);
+    }
+    assert_eq!(tab.player.run_text(), versions[2]);
 }

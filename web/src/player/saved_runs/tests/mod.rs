@@ -8,7 +8,9 @@ mod fixture;
 mod limits;
 mod operations;
 mod reload;
+mod renames;
 mod tabs;
+mod versions;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -214,7 +216,7 @@ impl BrowserTab {
         assert_eq!(self.player.tab(), Tab::Explore);
         let runs = self.player.saved_runs();
         let runs: Vec<_> = runs.iter().map(|run| (&run.title, &run.summary)).collect();
-        let alert = self.alert();
+        let stored = (runs, self.alert(), self.versions());
 
         self.player.read(|playback| {
             let run = playback.run();
@@ -226,7 +228,7 @@ impl BrowserTab {
                 removal_notice(&playback.work.tree),
             );
             let text = (&playback.work.source, &playback.work.draft, playback.origin);
-            format!("{cluster:?}\n{history:?}\n{steps:?}\n{tree:?}\n{text:?}\n{runs:?} {alert:?}")
+            format!("{cluster:?}\n{history:?}\n{steps:?}\n{tree:?}\n{text:?}\n{stored:?}")
         })
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
-use raftworks_view::app::history::HistoryStep;
+use raftworks_sim::ServerId;
 
 use super::BrowserTab;
 use crate::player::Playback;
@@ -40,6 +40,8 @@ enum Operation {
     Restart,
     Edit(u8),
     PlayEdited(u8),
+    PlayAsNew,
+    NameServer(u8),
     Caption,
     Replay,
     Rename(usize),
@@ -68,6 +70,8 @@ fn operation() -> impl Strategy<Value = Operation> {
         1 => Just(Operation::Restart),
         2 => any::<u8>().prop_map(Operation::Edit),
         4 => any::<u8>().prop_map(Operation::PlayEdited),
+        1 => Just(Operation::PlayAsNew),
+        2 => any::<u8>().prop_map(Operation::NameServer),
         2 => Just(Operation::Caption),
         1 => Just(Operation::Replay),
         1 => (0..3_usize).prop_map(Operation::Rename),
@@ -117,8 +121,23 @@ fn perform(tab: &BrowserTab, operation: &Operation, history: &[(String, String)]
         Operation::Restart => player.restart(Some(7)),
         Operation::Edit(number) => tab.edit(&format!("servers {number} # \u{e9}\n\tnot valid&")),
         Operation::PlayEdited(number) => {
-            let text = format!("# Version {number}\n{}", player.run_text());
-            player.play_draft(&text).unwrap();
+            // The line of the previous edit is replaced, so that no later text contains this one.
+            let old = player.run_text();
+            let rest = old
+                .strip_prefix("# Version")
+                .and_then(|rest| rest.split_once('\n'));
+            let rest = rest.map_or(&*old, |(_, rest)| rest);
+            player
+                .play_draft(&format!("# Version {number}\n{rest}"))
+                .unwrap();
+        }
+        Operation::PlayAsNew => player.play_draft_as_new_run(&player.run_text()).unwrap(),
+        Operation::NameServer(number) => {
+            if player.can_rename_servers() {
+                player
+                    .rename_server(ServerId(2), &format!("n{number}"))
+                    .unwrap();
+            }
         }
         Operation::Caption => {
             if let Ok(Some(edit)) = tab.form().save("A caption.") {
@@ -186,11 +205,42 @@ fn a_reload_changes_nothing() {
     check_reloads(15);
 }
 
-/// Describes what the user has made in the run on screen, apart from its other branches.
-fn work(tab: &BrowserTab) -> String {
+/// What the user has made in a run, apart from the contents of its other branches.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Work {
+    text: String,
+    draft: Option<String>,
+    /// The names of the branches, if there are several.
+    branches: Vec<String>,
+}
+
+impl Work {
+    fn of_text(text: String) -> Work {
+        Work {
+            text,
+            draft: None,
+            branches: Vec::new(),
+        }
+    }
+}
+
+fn work(tab: &BrowserTab) -> Work {
     let draft = tab.player.read(|playback| playback.work.draft.clone());
-    let text = tab.player.run_text();
-    format!("{text}\n{draft:?}\n{:?}", tab.branch_names())
+    let mut branches = tab.branch_names();
+    if branches.len() == 1 {
+        branches.clear();
+    }
+    Work {
+        text: tab.player.run_text(),
+        draft: draft.map(|draft| draft.edited),
+        branches,
+    }
+}
+
+/// Returns the run on screen and its earlier versions.
+fn work_and_versions(tab: &BrowserTab) -> Vec<Work> {
+    let versions = tab.versions().into_iter().map(Work::of_text);
+    versions.chain([work(tab)]).collect()
 }
 
 /// Returns whether the run on screen has only moves in a challenge.
@@ -203,17 +253,15 @@ fn is_attempt(tab: &BrowserTab) -> bool {
 }
 
 /// Performs the operations, and returns the runs that the user has changed, each in its last state.
-fn changed_runs(tab: &BrowserTab, operations: &[Operation]) -> BTreeSet<String> {
+fn changed_runs(tab: &BrowserTab, operations: &[Operation]) -> BTreeSet<Work> {
     let mut history = vec![tab.history_entry()];
     let mut changed = BTreeSet::new();
     let mut last_seen = BTreeMap::new();
     let id = || tab.player.read(|playback| playback.entry.id);
-    let undo_step = || tab.player.read(Playback::undo_step);
 
     for operation in operations {
-        let (id_before, work_before, step_before) = (id(), work(tab), undo_step());
-        let had_actions = !tab.actions().is_empty();
-        let had_draft = tab.player.read(|playback| playback.work.draft.is_some());
+        let (id_before, work_before) = (id(), work(tab));
+        let was_own_text = tab.player.read(|playback| playback.work.is_own_text);
         perform(tab, operation, &history);
         history.push(tab.history_entry());
 
@@ -228,21 +276,31 @@ fn changed_runs(tab: &BrowserTab, operations: &[Operation]) -> BTreeSet<String> 
         }
 
         let is_same_run = id() == id_before;
-        let is_edit_in_place = match operation {
-            Operation::PlayEdited(_) | Operation::Redo => undo_step() == Some(HistoryStep::Edit),
-            Operation::Undo => step_before == Some(HistoryStep::Edit) && !had_actions,
-            _ => false,
-        };
-        // Playing a draft leaves the run as it was before the draft.
-        let plays_draft = had_draft && matches!(operation, Operation::PlayEdited(_));
         let was_changed = changed.contains(&work_before);
-        if is_same_run || is_edit_in_place || plays_draft {
+        if is_same_run {
             changed.remove(&work_before);
         }
 
+        // Playing a draft leaves the run as it was before the draft.
+        let plays = matches!(operation, Operation::PlayEdited(_) | Operation::PlayAsNew);
+        if plays && work_before.draft.is_some() {
+            changed.remove(&work_before);
+            if was_own_text {
+                changed.insert(Work {
+                    draft: None,
+                    ..work_before.clone()
+                });
+            }
+        }
+
         let is_changed = match operation {
-            Operation::OpenText | Operation::PlayEdited(_) | Operation::Edit(_) => true,
-            Operation::Act(_) | Operation::Caption => was_changed || work(tab) != work_before,
+            Operation::OpenText
+            | Operation::PlayEdited(_)
+            | Operation::PlayAsNew
+            | Operation::Edit(_) => true,
+            Operation::Act(_) | Operation::Caption | Operation::NameServer(_) => {
+                was_changed || work(tab) != work_before
+            }
             _ => is_same_run && was_changed,
         };
         if is_changed && !is_attempt(tab) {
@@ -262,13 +320,13 @@ fn check_no_run_is_lost(cases: u32) {
             tab.write_scenario(&number.to_string());
             work(&tab)
         });
-        let earlier: Vec<String> = earlier.collect();
+        let earlier: Vec<Work> = earlier.collect();
 
         let tab = tab.restart();
         let changed = changed_runs(&tab, &operations);
-        let saved = tab.restart().saved(work);
+        let saved = tab.restart().saved(work_and_versions).concat();
         for run in changed.iter().chain(&earlier[..10]) {
-            prop_assert!(saved.contains(run), "lost: {}", run);
+            prop_assert!(saved.contains(run), "lost: {:?}", run);
         }
     });
 }

@@ -232,8 +232,8 @@ fn a_document_that_is_cut_off_is_never_read_as_a_shorter_one() {
         assert!(RunDocument::decode(&text[..length]).is_none(), "{length}");
     }
     for (valid, damaged) in [
-        ("run=3", "run=1"),
-        ("run=3", "run=4"),
+        ("run=4", "run=1"),
+        ("run=4", "run=5"),
         ("parent=0", "parent=1"),
         ("branch=1", "branch=0"),
         ("current=1", "current=2"),

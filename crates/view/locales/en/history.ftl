@@ -1,0 +1,3 @@
+### The steps of Undo and Redo that have no command of their name.
+
+history-rename = Rename server
