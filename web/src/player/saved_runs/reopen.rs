@@ -38,19 +38,24 @@ impl Player {
 
     /// Implements [`Player::revisit`].
     pub(super) fn revisit_run(&self, state: &str, fragment: &str) -> bool {
-        let previous_address = self.with_keeper(|keeper| keeper.previous_address.take());
-        let Some([id, key, redo_digest]) = parse_state(state) else {
-            return false;
-        };
-
         // The URL lags behind the run, so after a reload the session knows better.
+        let previous_address = self.with_keeper(|keeper| keeper.previous_address.take());
         let is_reload = previous_address.flatten() == Some([state, fragment].join(" "));
-        let has_session = self.in_tab(Tab::Explore, |explore| explore.is_restoring());
-        if is_reload && has_session {
-            self.show_tab(Tab::Explore);
+        let tab = match parse_state(state) {
+            Some(_) => Some(Tab::Explore),
+            None => share_link::tab(fragment, &[]).filter(|&tab| tab == Tab::BreakIt),
+        };
+        if let Some(tab) = tab
+            && is_reload
+            && self.in_tab(tab, |playback| playback.is_restoring())
+        {
+            self.show_tab(tab);
             return true;
         }
 
+        let Some([id, key, redo_digest]) = parse_state(state) else {
+            return false;
+        };
         if !self.return_to_run(id, key) {
             return false;
         }
