@@ -62,7 +62,11 @@ async fn crash(page: &Page, server: u64) {
 fn assert_status(page: &Page, story: &str) {
     let text = page.text(".narration");
     assert!(!text.contains(story.trim_end_matches('.')), "{text}");
-    assert_eq!([page.count(".broken"), page.count(PAUSED)], [0, 1], "{story}");
+    assert_eq!(
+        [page.count(".broken"), page.count(PAUSED)],
+        [0, 1],
+        "{story}"
+    );
 }
 
 /// Checks that `action` at the failure of `rule` ends its story, and that the story returns.
@@ -76,7 +80,10 @@ async fn check_rule(rule: &str, action: &str) {
     page.skip(1_000).await;
     assert_status(&page, &story);
     let spoken = page.listen().await;
-    assert!(spoken.contains("is paused") && !spoken.contains(&story), "{spoken}");
+    assert!(
+        spoken.contains("is paused") && !spoken.contains(&story),
+        "{spoken}"
+    );
 
     reload(&page).await;
     assert_status(&page, &story);
@@ -215,6 +222,18 @@ async fn stepping_calls_a_forged_vote_forged() {
     assert!(votes >= 2);
 }
 
+#[wasm_bindgen_test]
+async fn nine_steps_of_a_violation_fit_on_a_laptop() {
+    let page = Page::scenario(include_str!("../../scenarios/attacks/sybil.raft")).await;
+    page.api("seekTime(1300000)").await;
+    page.click_on("[data-part=violation]").await;
+    assert_eq!(page.count(".cause-steps li"), 9);
+
+    let hidden_px = "[...document.querySelectorAll('.narration-text')]
+        .map(text => text.scrollHeight - text.clientHeight)[0]";
+    assert_eq!(page.eval(hidden_px), 0);
+}
+
 mod slow {
     use raftworks_sim::Rule;
 
@@ -225,7 +244,8 @@ mod slow {
     async fn an_action_at_the_failure_of_any_rule_ends_its_story() {
         let page = Page::open_on(Device::REDUCED_MOTION, "#tab=break-it").await;
         for rule in Rule::all() {
-            page.navigate(&format!("#tab=break-it&rule={}", rule.name())).await;
+            page.navigate(&format!("#tab=break-it&rule={}", rule.name()))
+                .await;
             page.advance_until(|| page.count(".broken") == 1).await;
             let story = page.text(HEADLINE);
 
