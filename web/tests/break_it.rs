@@ -99,3 +99,16 @@ async fn a_repaired_run_ends_with_the_term_of_its_leader() {
         assert!(page.text(".bar .band-n").starts_with("term "), "{rule}");
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_reload_keeps_an_action_that_the_url_does_not_have_yet() {
+    let page = ending("one-vote").await;
+    page.advance(1_000).await;
+    page.act("crash 1").await;
+    page.api("pause()").await;
+    let digest = page.digest();
+
+    page.reload().await;
+    assert_eq!(page.digest(), digest);
+    assert_eq!(page.count(".break-it .server.down"), 1);
+}

@@ -46,7 +46,7 @@ fn open_run(player: &Player, fragment: &str) -> Result<Tab, String> {
         String::new()
     };
     if player.revisit(&state, fragment) {
-        return Ok(Tab::Explore);
+        return Ok(player.tab());
     }
     if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         return Ok(named);
