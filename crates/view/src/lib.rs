@@ -22,8 +22,8 @@
 //! - `setup`: the writes that prepare a new cluster.
 //! - `scenarios`: the built-in scenarios.
 //! - `describe`: names and sentences for the simulator's values.
-//! - `server_names`: the authors' names for their servers.
 //! - `i18n`: the message catalogs and number formatting.
+//! - `server_names`: the authors' names for their servers.
 //! - `markup`: escaping, SVG and number formatting.
 
 #![cfg_attr(

@@ -45,10 +45,13 @@ impl Mentions {
     /// that has any.
     fn in_text(world: &ScenarioWorld, text: &str) -> Mentions {
         let sentences = || text.split(['.', '?', '!']).map(words);
+        let names = ServerNames::of(world);
         let server = |word: &&str| Some(ServerId(word.strip_prefix('S')?.parse().ok()?));
         let (headline, _) = split_first_sentence(text);
-        let mut servers = ServerNames::of(world).mentioned_in(headline);
-        servers.extend(words(headline).iter().filter_map(server));
+        let mut servers = names.mentioned_in(headline);
+        let mut numbers = words(headline);
+        numbers.retain(|word| names.server(word).is_none());
+        servers.extend(numbers.iter().filter_map(server));
         Mentions {
             indexes: sentences()
                 .map(|words| indexes_in(world, &words))

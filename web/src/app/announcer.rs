@@ -8,7 +8,7 @@
 //!
 //! After each rendering, the announcer speaks the lines of these attributes that were not there
 //! before, in document order. Playback adds the decisive labels and the results of the user's
-//! requests. The servers get their names, unless the element also has `data-verbatim`.
+//! requests.
 //!
 //! The visible text cannot be a live region itself. Yew changes its elements one by one, and Orca
 //! ignores a change that closely follows another, unless it inserts text directly into a live
@@ -130,10 +130,6 @@ impl Announcer {
     /// Queues everything that is new since the last call.
     fn collect(self: &Rc<Self>) {
         let mut new = self.player.take_announcements();
-        for text in &mut new {
-            *text = self.player.named(text);
-        }
-
         let before = self.shown.replace(self.marked_lines());
         for line in self.shown.borrow().iter() {
             if !before.contains(line) && !new.contains(line) {
@@ -153,10 +149,7 @@ impl Announcer {
     fn marked_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for element in platform::query_all(&self.root, &["[", ATTRIBUTE, "]"].concat()) {
-            let mut text = element.get_attribute(ATTRIBUTE).unwrap_or_default();
-            if !element.has_attribute("data-verbatim") {
-                text = self.player.named(&text);
-            }
+            let text = element.get_attribute(ATTRIBUTE).unwrap_or_default();
             lines.extend(
                 text.split('\n')
                     .filter(|line| !line.is_empty())

@@ -7,6 +7,7 @@ use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands};
 use raftworks_view::app::labels;
 use raftworks_view::app::state::{Panel, UiChange};
 use raftworks_view::selection::Selection;
+use raftworks_view::server_names::server_name;
 use raftworks_view::t;
 use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
@@ -14,7 +15,7 @@ use yew::prelude::*;
 use super::icons::{Icon, icon};
 use super::menu::health_note;
 use super::{UiContext, use_view_model};
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::platform::{self, label_id};
 use crate::player::UpdateRate;
 
@@ -47,7 +48,7 @@ fn SelectionBar(ui: &UiContext) -> Html {
 
     html! {
         <div class="action-bar" data-part="verbs" role="group" aria-labelledby={label_id(t!("player-actions"))}>
-            <p>{ with_names(&ui.player, &labels::panel(Panel::Controls, selection)) }</p>
+            <p>{ with_identifiers(&labels::panel(Panel::Controls, selection)) }</p>
             { for commands.iter().map(|(note, item)| command_button(ui, item, note.as_deref())) }
             <button
                 type="button"
@@ -76,7 +77,7 @@ fn command_button(ui: &UiContext, item: &CommandItem, note: Option<&str>) -> Htm
             data-command={item.name.clone()}
             {onclick}
         >
-            <span>{ ui.player.named(&item.name) }</span>{ health_note(note) }
+            <span>{ &item.name }</span>{ health_note(note) }
         </button>
     }
 }
@@ -125,9 +126,7 @@ struct PartitionView {
 fn partition_view(run: &Run, side: &[ServerId]) -> PartitionView {
     let command = partition(run, side).map(|action| UiCommand::Act(vec![action]));
     PartitionView {
-        names: existing_servers(run, side)
-            .map(|id| format!("S{id}"))
-            .collect(),
+        names: existing_servers(run, side).map(server_name).collect(),
         is_complete: command.is_some(),
         note: command.and_then(|command| command.health_note(run.world())),
     }
@@ -180,7 +179,7 @@ fn PartitionBar(ui: &UiContext) -> Html {
             role="group"
             aria-labelledby={label_id(t!("player-choose-sides"))}
         >
-            <p data-announce={spoken}>{ ui.player.named(&description) }{ health_note(view.note.as_deref()) }</p>
+            <p data-announce={spoken}>{ &description }{ health_note(view.note.as_deref()) }</p>
             <button type="button" class="tool is-filled" data-command="cut-sides" {disabled} {onclick}>
                 { t!("player-cut") }
             </button>

@@ -6,6 +6,7 @@ use raftworks_scenario::{Invitation, ScenarioWorld};
 use raftworks_sim::{Action, ServerId};
 use raftworks_view::describe::invitation_label;
 use raftworks_view::explain::answer_feedback;
+use raftworks_view::server_names::{self, server_name};
 use raftworks_view::t;
 use raftworks_view::timeline::join_sentences;
 use yew::prelude::*;
@@ -54,7 +55,7 @@ pub fn BetOutcome(UiContext { player, state, .. }: &UiContext) -> Html {
         .filter(|(bet, _)| bet.is_some() || state.is_presenting);
     html! {
         if let Some((_, outcome)) = shown {
-            <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()} data-verbatim="">{ outcome }</p>
+            <p class="more bet-outcome" data-part="outcome" data-announce={outcome.clone()}>{ outcome }</p>
         }
     }
 }
@@ -72,7 +73,7 @@ pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
             let server = servers.first().copied();
             html! {
                 <button type="button" class="pill" data-part="invited" onclick={on_choice(player, shown, server)}>
-                    { player.named(&invitation_label(action, server)) }
+                    { invitation_label(action, server) }
                 </button>
             }
         }
@@ -100,7 +101,7 @@ pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
 fn spoken_buttons(kind: &OfferKind, servers: &[ServerId]) -> String {
     let label = |&server: &ServerId| match kind {
         OfferKind::Invitation(action) => invitation_label(action, Some(server)),
-        OfferKind::Bet => format!("S{server}"),
+        OfferKind::Bet => server_name(server),
     };
     match (kind, servers) {
         (OfferKind::Invitation(action), []) => invitation_label(action, None),
@@ -194,8 +195,7 @@ fn server_button(player: &Player, shown: &Offer, server: ServerId) -> Html {
         OfferKind::Invitation(action) => ("invited", invitation_label(action, Some(server))),
         OfferKind::Bet => ("bet", t!("player-bet-on", server)),
     };
-    let names = player.server_names();
-    let label = names.apply(&label);
+    let names = server_names::current();
     let onclick = on_choice(player, shown, Some(server));
 
     html! {

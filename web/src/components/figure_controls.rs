@@ -41,7 +41,7 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
             { back.render(ui) }
             { explore_link(player) }
             // Keyboard users must be able to scroll a long status.
-            <p data-part="outcome" dir={direction(&texts.caption)} data-announce={texts.spoken.clone()} data-verbatim="" tabindex="0">
+            <p data-part="outcome" dir={direction(&texts.caption)} data-announce={texts.spoken.clone()} tabindex="0">
                 { emphasized(&texts.caption) }
             </p>
         </section>

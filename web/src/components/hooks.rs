@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use raftworks_scenario::Run;
 use raftworks_view::explain::narration::is_narrated;
+use raftworks_view::server_names;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -76,14 +77,18 @@ pub fn use_size(node: &NodeRef) -> (f64, f64) {
     *size
 }
 
-/// Re-renders the component if, after a player change, `is_stale` returns `true`.
+/// Re-renders the component if, after a player change, `is_stale` returns `true` or the servers
+/// have other names.
 #[hook]
 fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>) {
     let update = use_force_update();
 
     // The subscription outlives this render, so it reads the newest `is_stale` from here.
     let latest = use_mut_ref(|| None::<Rc<dyn Fn() -> bool>>);
-    *latest.borrow_mut() = Some(is_stale);
+    let names = server_names::current();
+    *latest.borrow_mut() = Some(Rc::new(move || {
+        is_stale() || server_names::current() != names
+    }));
 
     use_effect_with(player.clone(), move |player| {
         let refresh = Callback::from(move |()| {

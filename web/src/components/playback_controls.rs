@@ -105,7 +105,7 @@ fn history_button(
     command: PlaybackCommand,
 ) -> Html {
     let is_enabled = step.is_some();
-    let title = ui.player.named(step.as_deref().unwrap_or(label));
+    let title = step.unwrap_or_else(|| label.to_owned());
     // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
     html! {
         <button

@@ -69,12 +69,12 @@ pub(crate) fn use_question(player: &Player) -> Html {
     html! {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-labelledby={label_id(t!("editor-prediction"))}>
-                <div class="choices" dir={direction(&question.text)} data-announce={spoken_choices} data-verbatim="">
+                <div class="choices" dir={direction(&question.text)} data-announce={spoken_choices}>
                     { for choices }
                 </div>
                 <div class="verdict">
                     if answer.is_some() {
-                        <p data-part="verdict" dir={direction(explanation)} data-announce={spoken} data-verbatim="">
+                        <p data-part="verdict" dir={direction(explanation)} data-announce={spoken}>
                             if let Some(feedback) = feedback {
                                 <b>{ feedback }</b>{ " " }
                             }

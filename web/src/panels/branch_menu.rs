@@ -87,13 +87,13 @@ fn branch_row(ui: &UiContext, branch: &BranchView) -> Html {
 
     html! {
         <li key={id} {class}>
-            <b>{ ui.player.named(&branch.name) }</b>
+            <b>{ &branch.name }</b>
             // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), switch) }
             if !branch.current {
                 { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), remove) }
             }
-            <span class="quiet branch-left">{ origin.map(|origin| ui.player.named(&origin)) }</span>
+            <span class="quiet branch-left">{ origin }</span>
         </li>
     }
 }

@@ -83,7 +83,7 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
     html! {
         <div class="control-row">
             { for row.iter().map(|view| button(ui, view, class, notes_id)) }
-            <p id={notes_id} class="health-note" data-part="health-note">{ ui.player.named(&join_notes(&notes)) }</p>
+            <p id={notes_id} class="health-note" data-part="health-note">{ join_notes(&notes) }</p>
         </div>
     }
 }
@@ -93,10 +93,7 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
 fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'static str) -> Html {
     let button = &view.button;
     let is_enabled = view.refusal.is_none();
-    let refusal = view
-        .refusal
-        .as_deref()
-        .map(|reason| ui.player.named(reason));
+    let refusal = view.refusal.clone();
 
     let selection = ui.state.selection;
     let label = button.label.clone();
@@ -117,7 +114,7 @@ fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'st
             aria-keyshortcuts={(!button.shortcut.is_empty()).then_some(button.shortcut)}
             onclick={is_enabled.then_some(onclick)}
         >
-            { with_tooltip(&ui.player.named(&button.label), refusal.as_deref()) }
+            { with_tooltip(&button.label, refusal.as_deref()) }
         </button>
     }
 }
@@ -160,8 +157,8 @@ pub(super) fn picker(ui: &UiContext, view: &PickerView) -> Html {
         <div {class} data-control={picker.key} role="group" aria-labelledby={label_id(picker.name.name)}>
             <p class="picker-name">
                 <b>{ with_identifiers(picker.name.name) }</b>{ " " }
-                <small id={notes_id} class="health-note">{ ui.player.named(&join_notes(&notes)) }</small>{ " " }
-                <span>{ ui.player.named(&picker.detail) }</span>
+                <small id={notes_id} class="health-note">{ join_notes(&notes) }</small>{ " " }
+                <span>{ &picker.detail }</span>
             </p>
             <div class="segments">{ for segments }</div>
             if !picker.purpose.is_empty() {

@@ -13,12 +13,13 @@ use raftworks_view::panels::events::{
     CaptionCache, EventRow, EventsView, ListWindow, events, search,
 };
 use raftworks_view::selection::Selection;
+use raftworks_view::server_names::server_name;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::virtual_list::{ListHandle, use_list, use_scroll_sync};
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, button_if, use_player, use_view_model};
 use crate::platform::label_id;
 use crate::player::{Player, UpdateRate};
@@ -92,7 +93,7 @@ pub(crate) fn EventList(ui: &UiContext) -> Html {
                 onscroll={list.onscroll(view.total)}
                 {onkeydown}
             >
-                { list.wrap_rows(view.rows.iter().map(|row| event_row(&ui.player, &seek, row, *cursor)).collect()) }
+                { list.wrap_rows(view.rows.iter().map(|row| event_row(&seek, row, *cursor)).collect()) }
             </div>
             <div class="panel-foot">{ follow_button(&list, &cursor) }</div>
         </section>
@@ -132,7 +133,7 @@ fn follow_button(list: &ListHandle, cursor: &UseStateHandle<Option<u64>>) -> Htm
     )
 }
 
-fn event_row(player: &Player, seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
+fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
     let to = (row.number, row.selection);
     let onclick = seek.reform(move |_: MouseEvent| to);
     let class = classes!(
@@ -154,7 +155,7 @@ fn event_row(player: &Player, seek: &SeekCallback, row: &EventRow, cursor: Optio
         >
             <span class="event-time" translate="no">{ &row.time }</span>
             <span class="event-lane" translate="no">{ &row.lane }</span>
-            <span class="event-text">{ with_names(player, &row.text) }</span>
+            <span class="event-text">{ with_identifiers(&row.text) }</span>
         </div>
     }
 }
@@ -252,7 +253,6 @@ fn FilterBar(ui: &UiContext) -> Html {
 
 /// Renders the menu of the run's `servers`.
 fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html {
-    let names = player.server_names();
     let player = player.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(menu) = event.target_dyn_into::<HtmlSelectElement>() {
@@ -269,7 +269,7 @@ fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html 
             <option value="" selected={chosen.is_none()}>{ t!("panel-all-servers") }</option>
             { for (1..=last).map(|server| html! {
                 <option translate="no" value={server.to_string()} selected={chosen == Some(ServerId(server))}>
-                    { names.name(ServerId(server)) }
+                    { server_name(ServerId(server)) }
                 </option>
             }) }
         </select>

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::{TaskTimer, label_id};
-use crate::player::{Player, UpdateRate};
+use crate::player::UpdateRate;
 
 /// The most events to check at once. After a long seek, the rest follows in further tasks.
 const SLICE_EVENTS: u64 = 10_000;
@@ -54,17 +54,17 @@ pub(crate) fn UnmetExpectations(ui: &UiContext) -> Html {
             hidden={unmet.is_empty()}
             aria-labelledby={label_id(t!("panel-unmet-list"))}
         >
-            { for unmet.iter().map(|unmet| row(player, unmet)) }
+            { for unmet.iter().map(row) }
         </ul>
     }
 }
 
-fn row(player: &Player, unmet: &UnmetExpectation) -> Html {
+fn row(unmet: &UnmetExpectation) -> Html {
     let heading = t!("panel-unmet", line = unmet.line);
     html! {
         <li key={unmet.line} data-announce={[heading.as_str(), &unmet.text].join(" ")}>
             <b>{ &heading }</b>{ " " }<code>{ &unmet.text }</code>
-            <p class="quiet">{ player.named(&unmet.actual) }</p>
+            <p class="quiet">{ &unmet.actual }</p>
         </li>
     }
 }

@@ -4,6 +4,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::controls::{common_faults, refusal, repairs};
 use raftworks_view::explain::health_check::health_note;
+use raftworks_view::server_names;
 use raftworks_view::t;
 use yew::prelude::*;
 
@@ -83,7 +84,7 @@ impl FaultButton {
     fn render(&self, ui: &UiContext) -> Html {
         let key = self.key;
         let fits = |note: &str| note.chars().count() <= MAX_NOTE_CHARS;
-        let note = ui.player.server_names().apply_if(&self.note, &fits);
+        let note = server_names::current().fit(&self.note, &fits);
         // Unlike `disabled`, `aria-disabled` lets the button keep the focus after a press.
         html! {
             <button

@@ -8,10 +8,9 @@ use raftworks_view::timeline::Stop;
 use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, text_button, use_player};
 use crate::platform::label_id;
-use crate::player::Player;
 
 /// Number of lines to render at first, and to add on request.
 const PAGE_LINES: usize = 100;
@@ -72,7 +71,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
             </div>
             <div class="journal-preview" data-part="newest-lines">
                 { for preview.iter().rev().map(|line| html! {
-                    <p><span class="quiet" translate="no">{ i18n::time(line.time.0) }</span>{ words(&ui.player, line) }</p>
+                    <p><span class="quiet" translate="no">{ i18n::time(line.time.0) }</span>{ words(line) }</p>
                 }) }
             </div>
             { text_button("plain", "history", t!("player-history"), open_panel) }
@@ -90,7 +89,7 @@ pub(crate) fn NewestLine(ui: &UiContext) -> Html {
     html! {
         <p class="newest-line">
             if let Some(line) = &*newest {
-                { words(&ui.player, line) }{ " " }<span class="quiet" translate="no">{ i18n::time(line.time.0) }</span>
+                { words(line) }{ " " }<span class="quiet" translate="no">{ i18n::time(line.time.0) }</span>
             }
         </p>
     }
@@ -119,16 +118,16 @@ fn row(ui: &UiContext, line: &Line, is_ahead: bool) -> Html {
     html! {
         <li key={line.index} class={classes!(is_ahead.then_some("is-ahead"))}>
             <button {key} type="button" title={t!("journal-replay")} {onclick}>
-                { words(&ui.player, line) }{ " " }<span class="moment" translate="no">{ i18n::time(time_us) }</span>
+                { words(line) }{ " " }<span class="moment" translate="no">{ i18n::time(time_us) }</span>
             </button>
         </li>
     }
 }
 
-fn words(player: &Player, line: &Line) -> Html {
+fn words(line: &Line) -> Html {
     html! {
         <span class={classes!(line.is_outcome.then_some("is-outcome"))} data-part="line">
-            { with_names(player, &line.text) }
+            { with_identifiers(&line.text) }
             if line.count > 1 {
                 { format!(" ({})", t!("journal-repeated", count = line.count)) }
             }

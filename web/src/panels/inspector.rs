@@ -8,13 +8,14 @@ use raftworks_view::controls::{Prominence, example_line, pickers};
 use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::panels::inspector::{InspectorField, fields};
 use raftworks_view::selection::Selection;
+use raftworks_view::server_names::server_name;
 use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::controls::{ButtonView, PickerView, button_row, line_hint, picker};
 use super::server_name::ServerName;
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, use_view_model};
 use crate::platform::{self, label_id};
 use crate::player::UpdateRate;
@@ -84,15 +85,15 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
             aria-labelledby={label_id(t!("inspector-title"))}
         >
             <div class="inspector-text">
-                <h2>{ with_names(&ui.player, &view.headline) }</h2>
-                <p>{ with_names(&ui.player, &view.details) }</p>
+                <h2>{ with_identifiers(&view.headline) }</h2>
+                <p>{ with_identifiers(&view.details) }</p>
             </div>
             { button_row(ui, &view.buttons, Prominence::Major) }
             { for view.pickers.iter().map(|setting| picker(ui, setting)) }
             if !view.fields.is_empty() {
                 <dl class="facts">
                     { for view.fields.iter().map(|field| html! {
-                        <div><dt>{ with_names(&ui.player, &field.name) }</dt><dd>{ with_names(&ui.player, &field.value) }</dd></div>
+                        <div><dt>{ with_identifiers(&field.name) }</dt><dd>{ with_identifiers(&field.value) }</dd></div>
                     }) }
                 </dl>
             }
@@ -152,7 +153,7 @@ fn link_row(ui: &UiContext, links: &[(ServerId, Selection)]) -> Html {
                         data-peer={server.to_string()}
                         onclick={ui.change_on_click(UiChange::ShowControls(link))}
                     >
-                        { ui.player.server_names().name(server) }
+                        { server_name(server) }
                     </button>
                 }) }
             </div>

@@ -13,13 +13,18 @@ use raftworks_view::panels::members::{
     MEMBER_ROLES, MemberRole, MemberRow, MembersDraft, member_role_name, members, reconfiguration,
     summary,
 };
+use raftworks_view::server_names::named;
+use raftworks_view::server_names::server_name;
 use raftworks_view::t;
 use yew::prelude::*;
 
 use super::controls::{line_hint, segment};
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
-use crate::player::{Playback, Player, UpdateRate};
+use crate::player::{Playback, UpdateRate};
+
+/// The longest name that stands beside its buttons. Longer names stand above them.
+const MAX_INLINE_NAME_CHARS: usize = 3;
 
 /// Whether the user's draft can be applied now.
 #[derive(Default, PartialEq)]
@@ -34,7 +39,7 @@ impl Verdict {
     fn check(world: &ScenarioWorld, action: Action) -> Verdict {
         let actions = vec![action];
         if let Some(reason) = refusal(world, &actions) {
-            return Verdict::refused(reason.to_string());
+            return Verdict::refused(named(&reason));
         }
         Verdict {
             note: health_note(world, &actions),
@@ -89,14 +94,17 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
         update.force_update();
     });
 
+    let mut names = rows.iter().map(|row| server_name(row.server));
+    let has_long_names = names.any(|name| name.chars().count() > MAX_INLINE_NAME_CHARS);
+
     let example = if view.outgoing.is_empty() {
         "reconfigure 1 2 3 stay"
     } else {
         "leave"
     };
     html! {
-        <div class="members" data-part="members">
-            { for rows.iter().map(|&row| role_picker(&ui.player, row, &choose)) }
+        <div class={classes!("members", has_long_names.then_some("has-long-names"))} data-part="members">
+            { for rows.iter().map(|&row| role_picker(row, &choose)) }
             <p class="quiet" data-part="unapplied">{ is_edited.then_some(t!("panel-members-unapplied")) }</p>
             <div class="control-row">
                 <button
@@ -109,16 +117,16 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
                     { t!("members-change-jointly") }
                 </button>
                 <p class="health-note" data-part="health-note" aria-live="polite">
-                    { verdict.note.as_deref().map(|note| ui.player.named(&capitalize(note))) }
+                    { verdict.note.as_deref().map(capitalize) }
                 </p>
             </div>
-            <p>{ ui.player.named(&summary(&view)) }</p>
+            <p>{ summary(&view) }</p>
             { line_hint(ui, example) }
         </div>
     }
 }
 
-fn role_picker(player: &Player, row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Html {
+fn role_picker(row: MemberRow, choose: &Callback<(ServerId, MemberRole)>) -> Html {
     let server = row.server;
     let note = row.is_changed().then(|| {
         let role = member_role_name(row.current);
@@ -138,9 +146,9 @@ fn role_picker(player: &Player, row: MemberRow, choose: &Callback<(ServerId, Mem
             class="member"
             data-member={server.to_string()}
             role="group"
-            aria-labelledby={label_id(&player.named(&t!("members-server-new-role", server)))}
+            aria-labelledby={label_id(&t!("members-server-new-role", server))}
         >
-            <b translate="no">{ player.server_names().name(server) }{ row.is_changed().then_some("*") }</b>
+            <b translate="no">{ server_name(server) }{ row.is_changed().then_some("*") }</b>
             <div class="segments">{ for segments }</div>
         </div>
     }

@@ -28,7 +28,6 @@ pub(crate) fn OperationsPanel(ui: &UiContext) -> Html {
     let count = *use_player(&ui.player, |_, run, _| run.latest().history().len());
     let hovered = diagram.highlight.get().hover;
     let description = ui.player.with(|run, _| describe_operation(run, hovered?));
-    let description = description.map(|text| ui.player.named(&text));
     let hint = match &description {
         Some(description) => description,
         None if count == 0 => t!("panel-no-operations"),

@@ -59,8 +59,7 @@ fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
 }
 
 fn violation(player: &Player, event: u64, detail: &str) -> Html {
-    let detail = player.named(detail);
     let player = player.clone();
     let onclick = move |_: MouseEvent| player.pause_after_event(event);
-    html! { <button type="button" class="moment" {onclick}>{ with_identifiers(&detail) }</button> }
+    html! { <button type="button" class="moment" {onclick}>{ with_identifiers(detail) }</button> }
 }

@@ -8,7 +8,6 @@ use raftworks_view::app::state::UiChange;
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::display_list::DisplayList;
 use raftworks_view::sequence::{self, Framing, Plot, Transcript, draw};
-use raftworks_view::server_names::ServerNames;
 use raftworks_view::{describe, i18n, t};
 use yew::prelude::*;
 
@@ -68,7 +67,7 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
 
 fn lane_name(ui: &UiContext, lane: usize, servers: usize) -> Html {
     let selection = Selection::from_lane(lane, servers);
-    let name = ui.player.with(|run, _| describe::named_lane(run, lane));
+    let name = ui.player.with(|run, _| describe::lane(run, lane));
     html! {
         <button
             type="button"
@@ -86,7 +85,6 @@ fn describe_event(run: &Run, number: u64) -> Option<String> {
     // Undo may have removed the event since the user pointed at it.
     let time = run.event_index()?.summaries().get(number as usize)?.time;
     let sentence = describe::event_sentence(&run.event_at(number)?).text;
-    let sentence = ServerNames::of(run.world()).apply(&sentence);
     Some(format!("#{number} · {} · {sentence}", i18n::time(time.0)))
 }
 

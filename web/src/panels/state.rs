@@ -3,10 +3,11 @@
 
 use raftworks_view::panels::state::{ServerHeading, StateCell, StateColumn, state};
 use raftworks_view::selection::Selection;
+use raftworks_view::server_names::server_name;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, use_view_model};
 use crate::platform::label_id;
 use crate::player::UpdateRate;
@@ -33,7 +34,7 @@ pub(crate) fn StateMachinePanel(ui: &UiContext) -> Html {
             }
             <div data-part="indexes">
                 { table(ui, t!("panel-indexes"), &view.servers, &view.indexes) }
-                <p class="panel-foot quiet" data-part="log-note">{ with_names(&ui.player, &view.leader_note) }</p>
+                <p class="panel-foot quiet" data-part="log-note">{ with_identifiers(&view.leader_note) }</p>
             </div>
             if !view.failure_detection.is_empty() {
                 <details class="folded">
@@ -87,7 +88,7 @@ fn server_header(ui: &UiContext, server: &ServerHeading) -> Html {
     html! {
         <th scope="row" {class}>
             <button type="button" class="bare" aria-pressed={is_selected.to_string()} {onclick}>
-                <b translate="no">{ ui.player.server_names().name(server.id) }</b>{ " " }<small>{ server.role }</small>
+                <b translate="no">{ server_name(server.id) }</b>{ " " }<small>{ server.role }</small>
             </button>
         </th>
     }

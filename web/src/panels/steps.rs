@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raftworks_view::explain::counterexample::{Counterexample, CounterexampleStep};
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::use_view_model;
 use crate::player::{Player, UpdateRate};
 
@@ -62,7 +62,7 @@ fn StepList(props: &StepListProps) -> Html {
                     {onclick}
                 >
                     <span class="number">{ index + 1 }</span>
-                    <span class="step-text">{ step_text(&props.player, step) }</span>
+                    <span class="step-text">{ step_text(step) }</span>
                 </button>
             </li>
         }
@@ -73,7 +73,7 @@ fn StepList(props: &StepListProps) -> Html {
             <ol class="cause-steps">{ for steps.iter().enumerate().map(item) }</ol>
             if let Some(step) = steps.get(open) {
                 <p class={classes!("open-step", decisive_class(step))} aria-hidden="true">
-                    { step_text(&props.player, step) }
+                    { step_text(step) }
                 </p>
             }
         </>
@@ -84,11 +84,11 @@ fn decisive_class(step: &CounterexampleStep) -> Option<&'static str> {
     step.objection.is_some().then_some("decisive")
 }
 
-fn step_text(player: &Player, step: &CounterexampleStep) -> Html {
+fn step_text(step: &CounterexampleStep) -> Html {
     html! {
         <>
-            { with_names(player, &step.sentence) }
-            if let Some(objection) = &step.objection { <small>{ with_names(player, objection) }</small> }
+            { with_identifiers(&step.sentence) }
+            if let Some(objection) = &step.objection { <small>{ with_identifiers(objection) }</small> }
         </>
     }
 }

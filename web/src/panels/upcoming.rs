@@ -9,7 +9,7 @@ use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::{UiContext, button, use_player};
 use crate::platform::{self, label_id};
 
@@ -51,7 +51,7 @@ fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
         <>
             <span class="next-when" translate="no" title={row.time.clone()}>{ when }</span>
             <span class={classes!("next-sign", row.term_class.clone())} aria-hidden="true"></span>
-            <span class="next-text">{ with_names(&ui.player, &row.text) }</span>
+            <span class="next-text">{ with_identifiers(&row.text) }</span>
         </>
     };
     let line = if selection == Selection::Nothing {

@@ -33,7 +33,7 @@ use raftworks_sim::{Action, Time};
 use raftworks_view::app::state::{RunKind, UiChange};
 use raftworks_view::cluster::Arrangement;
 use raftworks_view::sequence::Framing;
-use raftworks_view::server_names::ServerNames;
+use raftworks_view::server_names;
 use raftworks_view::timeline::Pacer;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
@@ -84,6 +84,7 @@ impl Player {
 
     /// Calls `f` with the current playback. `f` may read the player, but must not change it.
     pub fn read<R>(&self, f: impl FnOnce(&Playback) -> R) -> R {
+        self.show_names();
         f(self.0.tabs.borrow().current())
     }
 
@@ -91,7 +92,15 @@ impl Player {
     /// player.
     pub fn update<R>(&self, f: impl FnOnce(&mut Playback) -> R) -> R {
         self.mark_changed(Change::Command);
-        f(self.0.tabs.borrow_mut().current_mut())
+        self.show_names();
+        let result = f(self.0.tabs.borrow_mut().current_mut());
+        self.show_names();
+        result
+    }
+
+    /// Makes all generated text use the names of the current run's servers.
+    fn show_names(&self) {
+        server_names::show(self.0.tabs.borrow().current().run().scenario());
     }
 
     /// Returns a callback for the browser that calls `f`, without keeping the player alive.
@@ -140,16 +149,6 @@ impl Player {
     /// Records the arrangement of the cluster view that is being painted. Views are not notified.
     pub fn set_arrangement(&self, arrangement: Arrangement) {
         self.0.arrangement.replace(arrangement);
-    }
-
-    /// Returns the names of the current run's servers.
-    pub fn server_names(&self) -> ServerNames {
-        self.with(|run, _| ServerNames::of(run.world()))
-    }
-
-    /// Returns a generated `text` with the servers' names.
-    pub fn named(&self, text: &str) -> String {
-        self.server_names().apply(text)
     }
 
     /// Returns whether the run has captions that the user has written, in a scenario or on the run.

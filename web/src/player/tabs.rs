@@ -129,6 +129,7 @@ impl Player {
         self.suspend_replay();
         self.update(Playback::resume);
         switch(&mut self.0.tabs.borrow_mut());
+        self.show_names();
     }
 }
 

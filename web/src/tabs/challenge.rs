@@ -132,7 +132,7 @@ fn description(
             <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
             { setback(ui, view) }
             <p class="more quiet" data-part="status" data-announce={view.status.clone()}>
-                { with_cells(&ui.player.named(&view.status)) }{ " " }
+                { with_cells(&view.status) }{ " " }
                 { chapter.and_then(|number| chapter_link(ui, number)) }
                 if view.outcome == Outcome::Solved {
                     { solution_link(ui) }

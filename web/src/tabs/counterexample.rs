@@ -15,7 +15,7 @@ use raftworks_view::timeline::join_sentences;
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
 use crate::panels::step_list;
@@ -211,11 +211,11 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
     html! {
         <div class="sentence broken" data-part="broken">
             <div data-announce={spoken}>
-                <h1 class="headline">{ with_names(player, &counterexample.headline) }</h1>
-                <p class="more">{ with_names(player, &counterexample.details) }</p>
+                <h1 class="headline">{ with_identifiers(&counterexample.headline) }</h1>
+                <p class="more">{ with_identifiers(&counterexample.details) }</p>
                 { for counterexample.further_assumptions().map(|assumption| html! {
                     <p class="assumption" data-part="assumption" data-announce={assumption.clone()}>
-                        { with_names(player, &assumption) }
+                        { with_identifiers(&assumption) }
                     </p>
                 }) }
             </div>

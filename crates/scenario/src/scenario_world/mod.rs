@@ -2,7 +2,6 @@
 
 mod challenge_progress;
 pub(crate) mod conditions;
-mod request_data;
 mod reveal;
 
 use std::ops::Deref;
@@ -12,11 +11,10 @@ use raftworks_check::downtime::Downtime;
 use raftworks_check::{
     Checks, CommitFault, Coverage, History, Linearizability, Property, Suspicion, Violation,
 };
-use raftworks_core::{Index, ServerId, Time};
+use raftworks_core::{Index, Time};
 use raftworks_sim::{Action, Author, ClientId, Event, EventKind, World};
 
 pub use self::challenge_progress::{ChallengeProgress, SetbackHit};
-use self::request_data::note_servers_in_data;
 use crate::significant::{
     OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents, UserResults, WriteFate,
 };
@@ -53,8 +51,6 @@ pub struct ScenarioWorld {
     progress: Option<Box<ChallengeProgress>>,
     /// The latest of the user's captions, and its event number. Only a [`Run`](crate::Run) sets it.
     pub(crate) user_caption: Option<(Arc<Caption>, u64)>,
-    /// See [`ScenarioWorld::servers_in_data`].
-    servers_in_data: Vec<ServerId>,
 }
 
 impl Deref for ScenarioWorld {
@@ -76,17 +72,8 @@ impl ScenarioWorld {
             .is_challenge()
             .then(|| Box::new(ChallengeProgress::new(has_steps)));
 
-        let mut servers_in_data = Vec::new();
-        if !scenario.server_labels.is_empty() {
-            let steps = scenario.steps.iter();
-            for action in steps.filter_map(|step| step.directive.action()) {
-                note_servers_in_data(action, &mut servers_in_data);
-            }
-        }
-
         ScenarioWorld {
             progress,
-            servers_in_data,
             scenario,
             world,
             script,
@@ -150,17 +137,10 @@ impl ScenarioWorld {
     /// `at` is clamped to lie between the last event and the next one. If the action fulfills the
     /// scenario's [`Invitation`], the scenario skips its default action and continues from here.
     pub fn act(&mut self, at: Time, action: Action) -> &Event {
-        note_servers_in_data(&action, &mut self.servers_in_data);
         self.script
             .act(&mut self.world, at, action, &mut self.checks);
         self.record_event();
         self.world.event()
-    }
-
-    /// Returns the labeled servers whose number, as in `S2`, is also a word in a key or a value of
-    /// the scenario or of the user's requests so far. It may include servers without a label.
-    pub fn servers_in_data(&self) -> &[ServerId] {
-        &self.servers_in_data
     }
 
     /// Returns the time of the next step or event, or `None` if the run was aborted or nothing is

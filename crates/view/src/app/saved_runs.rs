@@ -7,6 +7,7 @@ use super::document::RunDocument;
 use super::history::actions_label;
 use crate::editor::file;
 use crate::markup::shorten;
+use crate::server_names;
 use crate::{i18n, t};
 
 const MINUTE_MS: u64 = 60_000;
@@ -55,6 +56,8 @@ impl Age {
 /// Returns the words that tell a run from others of its name: the user's first faults and last
 /// command, or else the scenario's first faults, and then the first caption.
 pub fn summary(document: &RunDocument, scenario: &Scenario) -> String {
+    // The run need not be the one on screen.
+    let _names = server_names::enter(scenario);
     let mut parts = command_summary(document);
     if parts.is_empty() && document.work.is_own_text {
         parts = scenario_summary(scenario);

@@ -211,7 +211,8 @@ pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
     let choices = match cx.pacer.labels().last() {
         Some(shown) if !cx.layout.has_row_text() => {
             let sentence = shown.label.sentence();
-            vec![cx.layout.material.names.apply(&sentence), sentence]
+            let short = cx.layout.material.names.abbreviate(&sentence);
+            vec![sentence, short]
         }
         _ if count > 0 => vec![
             t!("drawing-failed-elections", count),

@@ -79,10 +79,10 @@ pub(super) struct CellStyle {
 }
 
 impl CellStyle {
-    /// Returns the text of a cell with the servers' `names`, if they fit.
-    pub(super) fn named(self, names: &ServerNames, text: &str) -> String {
+    /// Returns the text of a cell, with short forms of the `names` that do not fit.
+    pub(super) fn fit(self, names: &ServerNames, text: &str) -> String {
         let line = TextBox::centered(Point::default(), MIN_FONT, self.width - TEXT_PADDING);
-        names.apply_if(text, &|named| line.fits(named))
+        names.fit(text, &|text| line.fits(text))
     }
 
     pub(super) fn area(self, at: Point) -> RoundedBox {

@@ -10,7 +10,7 @@ use super::cells::{Cell, CellDetails, CellState, CellStyle, MATCH_MARK, NEXT_MAR
 use super::geometry::{ORIGIN, RoundedBox, Route, point};
 use super::links::{Emphasis, Faults, LinkView};
 use super::message::{Contents, MessageShape};
-use super::server::{Badge, ServerView, timer};
+use super::server::{Badge, ServerView, numbered, timer};
 use super::text::MIN_FONT;
 use crate::describe::Tone;
 use crate::markup::svg::{Drawing, Point};
@@ -59,6 +59,7 @@ fn sample(class: &str, draw: &dyn Fn(&mut Drawing)) -> SvgPart {
 fn server(class: &str, role: Option<Role>) -> ServerView {
     ServerView {
         id: ServerId(1),
+        name: numbered(ServerId(1)),
         class: ["server t2 ", class].concat(),
         term: None,
         role,

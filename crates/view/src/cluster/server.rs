@@ -1,7 +1,8 @@
 //! Draws a server, its election timer and its lane.
 //!
 //! The shape shows the role, and the color and the number show the term. Badges mark faults, and
-//! a tag has the author's label for the server, and its part in a joint configuration.
+//! a tag has the author's label for the server, and its part in a joint configuration. Names that
+//! all fit take the place of the numbers instead.
 
 use std::f64::consts::TAU;
 use std::ops::Range;
@@ -92,6 +93,8 @@ impl Badge {
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct ServerView {
     pub(super) id: ServerId,
+    /// The name or the number on the disc.
+    pub(super) name: String,
     pub(super) class: String,
     /// The term, unless it is hidden or unknown, or has no room.
     pub(super) term: Option<Term>,
@@ -124,6 +127,7 @@ impl ServerView {
 
         ServerView {
             id,
+            name: disc_name(cx.layout, id),
             class: server_class(cx, host, status),
             term: if has_room_for_term { status.term } else { None },
             role: status.role,
@@ -168,16 +172,16 @@ impl ServerView {
     }
 
     fn draw_name(&self, drawing: &mut Drawing, radius: f64) {
+        let name = &*self.name;
         let line = |y: f64, size: f64| {
             TextBox::centered(point(0.0, y * radius), size * radius, TEXT_WIDTH * radius)
         };
-        let name = format!("S{}", self.id);
 
         if let Some(term) = self.term {
             // On a small server, the term moves down so that the two lines do not overlap.
             let term_y = f64::max(TERM_Y, MIN_FONT / radius + NAME_Y);
             let choices: [&str; 2] = [&t!("drawing-term", term), &term.to_string()];
-            line(NAME_Y, NAME_FONT).draw(drawing, "name", &name);
+            line(NAME_Y, NAME_FONT).draw(drawing, "name", name);
             line(term_y, TERM_FONT).draw_first(drawing, "term", &choices);
             return;
         }
@@ -186,10 +190,13 @@ impl ServerView {
         }
 
         let mut only_line = line(0.0, LONE_NAME_FONT);
-        if only_line.fits(&name) {
-            only_line.draw(drawing, "name", &name);
+        if name != numbered(self.id) {
+            only_line = only_line.shrunk_to_fit(name);
+        }
+        if only_line.fits(name) {
+            only_line.draw(drawing, "name", name);
         } else {
-            let number = &name["S".len()..];
+            let number = name.strip_prefix('S').unwrap_or(name);
             only_line.max_width = NUMBER_WIDTH * radius;
             only_line.draw_first(drawing, "name", &[number]);
         }
@@ -255,7 +262,7 @@ fn server_class(cx: &Context<'_>, host: &Host, status: &Status) -> String {
 fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
     // In a ring, neighbors would cover each other's labels.
     let has_room = cx.layout.ring.is_none() || cx.options.selection == Selection::Server(id);
-    let has_room = has_room && !is_name_needless(cx.layout, id);
+    let has_room = has_room && !is_name_needless(cx.layout, id) && !has_names_on_discs(cx.layout);
     let labels = &cx.world.scenario().server_labels;
     let label = labels.iter().rfind(|(server, _)| has_room && *server == id);
 
@@ -263,6 +270,34 @@ fn tag_text(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
         status.joint.map_or("", |joint| joint.tag),
         label.map_or("", |(_, text)| text),
     ])
+}
+
+/// Returns whether the servers have names, all of which fit on the discs.
+pub(super) fn has_names_on_discs(layout: &Layout) -> bool {
+    let names = &layout.material.names;
+    let line = TextBox::centered(
+        ORIGIN,
+        NAME_FONT * layout.radius,
+        TEXT_WIDTH * layout.radius,
+    );
+    !names.is_empty() && names.iter().all(|(_, name)| line.fits(name))
+}
+
+/// Returns the name or the number on a server's disc.
+fn disc_name(layout: &Layout, id: ServerId) -> String {
+    let names = &layout.material.names;
+    if has_names_on_discs(layout) {
+        return names.name(id);
+    }
+    // With the labels S0, S1 and S2, a number would stand for two servers.
+    if names.resemble_numbers() {
+        return names.short_name(id);
+    }
+    numbered(id)
+}
+
+pub(super) fn numbered(id: ServerId) -> String {
+    format!("S{id}")
 }
 
 /// Returns whether to leave a name to the server's lane, because a tag would crowd the picture.

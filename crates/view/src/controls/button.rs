@@ -95,7 +95,6 @@ pub(super) struct ButtonRow {
     name: fn() -> CommandName,
     /// Scenario lines with gaps, separated by semicolons.
     lines: &'static str,
-    suffix: &'static str,
     /// Returns a label that says more than `name`, if there is one.
     label: fn(Target<'_>) -> Option<String>,
     shortcut: &'static str,
@@ -114,18 +113,12 @@ impl ButtonRow {
             message,
             name,
             lines,
-            suffix: "",
             label: |_| None,
             shortcut: "",
             prominence: Prominence::Major,
             is_on: None,
             is_shown: |_| true,
         }
-    }
-
-    /// Appends `suffix` to the label. It can have gaps, like a line.
-    pub(super) const fn suffix(self, suffix: &'static str) -> ButtonRow {
-        ButtonRow { suffix, ..self }
     }
 
     pub(super) const fn label(self, label: fn(Target<'_>) -> Option<String>) -> ButtonRow {
@@ -159,8 +152,7 @@ impl ButtonRow {
         let name = (self.name)();
         Some(Button {
             key: self.message.strip_prefix("command-")?,
-            label: (self.label)(target)
-                .unwrap_or_else(|| name.name.to_owned() + &target.fill(self.suffix)),
+            label: (self.label)(target).unwrap_or_else(|| name.name.to_owned()),
             keywords: name.keywords,
             shortcut: self.shortcut,
             prominence: self.prominence,

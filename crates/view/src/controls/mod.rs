@@ -70,7 +70,7 @@ pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> 
 pub fn refusal_sentence(reason: &SkipReason) -> String {
     match reason {
         SkipReason::NoMatch(Selector::Leader) => t!("label-action-refused.no-leader").to_owned(),
-        _ => t!("label-action-refused", reason = reason.to_string()),
+        _ => t!("label-action-refused", reason),
     }
 }
 

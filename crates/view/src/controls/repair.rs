@@ -10,7 +10,8 @@ use raftworks_scenario::analysis::faults::{
 use raftworks_sim::{Action, ServerId};
 
 use super::refusal;
-use crate::{i18n, t};
+use crate::server_names;
+use crate::t;
 
 /// Maximum number of servers that fit on a button.
 const MAX_NAMED_SERVERS: usize = 3;
@@ -172,8 +173,9 @@ fn remedy(fault: &ActiveFault) -> String {
 }
 
 fn names(servers: &[ServerId]) -> String {
-    if servers.len() > MAX_NAMED_SERVERS {
+    let is_crowded = servers.len() > 1 && !server_names::current().is_empty();
+    if is_crowded || servers.len() > MAX_NAMED_SERVERS {
         return t!("repair-servers", count = servers.len());
     }
-    i18n::join(servers.iter().map(|id| format!("S{id}")), " ")
+    server_names::server_list(servers)
 }

@@ -8,11 +8,14 @@
     reason = "a method of `Target` is not generic over its lifetime"
 )]
 
+use raftworks_sim::ServerId;
+
 use super::button::ButtonRow;
 use super::picker::{ChoiceRow, PickerRow};
 use super::target::Target;
 use super::values;
 use crate::panels::members::MemberRole::{Learner, NonMember, Voter};
+use crate::server_names::server_name;
 use crate::setup::is_setup_write;
 use crate::{command_name, describe, t};
 
@@ -109,12 +112,17 @@ pub(super) const LINK_BUTTONS: &[ButtonRow] = &[
         .shortcut("C")
         .when(|link| link.is_interrupted()),
     button!("command-cut-direction", "cut {a} -> {b} drop-in-flight")
-        .suffix(" S{a} → S{b}")
+        .label(|link| link.ends().map(|(a, b)| one_way_cut(a, b)))
         .when(allows_one_way_cuts),
     button!("command-cut-direction", "cut {b} -> {a} drop-in-flight")
-        .suffix(" S{b} → S{a}")
+        .label(|link| link.ends().map(|(a, b)| one_way_cut(b, a)))
         .when(allows_one_way_cuts),
 ];
+
+fn one_way_cut(from: ServerId, to: ServerId) -> String {
+    let (from, to) = (server_name(from), server_name(to));
+    format!("{} {from} → {to}", t!("command-cut-direction"))
+}
 
 pub(super) const MESSAGE_BUTTONS: &[ButtonRow] = &[
     button!("command-drop", "drop {message}").shortcut("C"),

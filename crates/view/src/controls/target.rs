@@ -57,6 +57,13 @@ impl<'a> Target<'a> {
         }
     }
 
+    pub(super) fn ends(self) -> Option<(ServerId, ServerId)> {
+        match self.selection {
+            Selection::Link(a, b) => Some((a, b)),
+            _ => None,
+        }
+    }
+
     /// Returns the directed links of the selected server, link or cluster.
     pub(super) fn links(self) -> Vec<&'a Link> {
         let mut links = Vec::new();

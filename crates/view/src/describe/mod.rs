@@ -46,7 +46,7 @@ pub use events::{
 pub(crate) use names::request;
 pub use names::{
     NO_VALUE, axis_time, client_in, client_lane, command, configuration, delivery_name,
-    is_steady_load, lane, message, message_name, named_lane, outcome, payload, read_mode, read_of,
+    is_steady_load, lane, message, message_name, outcome, payload, read_mode, read_of,
     response_name, role_name, value_or_nothing,
 };
 pub(crate) use outcomes::performed_action;

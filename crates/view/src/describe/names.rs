@@ -10,7 +10,7 @@ use raftworks_sim::{
 use super::participants::address;
 use crate::i18n::decimal;
 use crate::markup::shorten;
-use crate::server_names::ServerNames;
+use crate::server_names::{self, server_list, server_name};
 use crate::t;
 
 /// Maximum number of characters of a key or value to quote.
@@ -174,6 +174,9 @@ pub fn configuration(configuration: &Configuration) -> String {
 }
 
 fn id_list(ids: &[ServerId]) -> String {
+    if !server_names::current().is_empty() {
+        return server_list(ids);
+    }
     let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
     ids.join(" ")
 }
@@ -193,17 +196,9 @@ pub fn delivery_name(outcome: DeliveryOutcome) -> &'static str {
 /// those of the clients.
 pub fn lane(run: &Run, lane: usize) -> String {
     match lane.checked_sub(run.server_lanes()) {
-        None => format!("S{}", lane + 1),
+        None => server_name(ServerId(lane as u64 + 1)),
         Some(client) => client_in(run.latest(), client as u32),
     }
-}
-
-/// Like [`lane`], with the author's name for a server that has one.
-pub fn named_lane(run: &Run, index: usize) -> String {
-    if index < run.server_lanes() {
-        return ServerNames::of(run.world()).name(ServerId(index as u64 + 1));
-    }
-    lane(run, index)
 }
 
 /// Returns whether `client` is the one that the Steady load button starts.

@@ -14,6 +14,7 @@ use super::sentence::sentence;
 use super::words::fault_label;
 use super::{LabelKind, Sentence, servers};
 use crate::i18n::{duration, join};
+use crate::server_names::server_list;
 use crate::{about_servers, t};
 
 /// Reports a common fault or repair as an event. Among the steps of a story, the action's own
@@ -117,7 +118,7 @@ pub(crate) fn performed_action(
         Action::Transfer { .. } if is_one_server => t!("happened-transfer", servers = first),
         Action::Switch(setting) => setting_change(*setting),
         Action::Partition(..) if groups.len() > 1 => {
-            let side = |group: &Vec<ServerId>| join(group.iter().map(|id| format!("S{id}")), " ");
+            let side = |group: &Vec<ServerId>| server_list(group);
             t!(
                 "happened-partition",
                 sides = join(groups.iter().map(side), " | ")

@@ -3,7 +3,7 @@
 use raftworks_sim::ServerId;
 
 use super::participants::servers;
-use crate::t;
+use crate::{server_names, t};
 
 /// Maximum number of servers that are listed individually.
 const MAX_LISTED: usize = 4;
@@ -13,8 +13,11 @@ pub fn number_word(count: usize) -> String {
     t!("format-number-word", count)
 }
 
-/// Capitalizes the first character of `text` if it is an ASCII letter.
+/// Capitalizes the first character of `text` if it is an ASCII letter, and not part of a name.
 pub fn capitalize(text: &str) -> String {
+    if server_names::current().begin(text) {
+        return text.to_owned();
+    }
     let mut chars = text.chars();
     let first = chars.next().map(|letter| letter.to_ascii_uppercase());
     first.into_iter().chain(chars).collect()

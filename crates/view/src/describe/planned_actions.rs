@@ -65,7 +65,12 @@ pub fn action_title(actions: &[Action]) -> String {
 ///
 /// This relies on a convention of the catalogs: a colon or a semicolon introduces the effect.
 pub fn without_effect(sentence: &str) -> &str {
-    let action = sentence.split([':', ';']).next().unwrap_or_default();
+    // A name such as `10.0.0.1:2379` has no space after its colon.
+    let effect = [": ", "; "]
+        .iter()
+        .filter_map(|mark| sentence.find(mark))
+        .min();
+    let action = &sentence[..effect.unwrap_or(sentence.len())];
     action.trim_end_matches('.')
 }
 

@@ -5,7 +5,7 @@ use raftworks_scenario::{QuizQuestion, ScenarioWorld};
 use raftworks_sim::ServerId;
 
 use crate::markup::emphasis;
-use crate::server_names::ServerNames;
+use crate::server_names::server_name;
 use crate::t;
 use crate::timeline::join_sentences;
 
@@ -51,22 +51,21 @@ pub fn choice_note(is_chosen: bool, is_correct: bool) -> &'static str {
 pub fn bet_outcome(world: &ScenarioWorld, bet: Option<ServerId>) -> Option<String> {
     let caption = world.caption()?;
     let (last, others) = caption.winners.split_last()?;
-    let others: Vec<String> = others.iter().map(|id| format!("S{id}")).collect();
+    let others: Vec<String> = others.iter().copied().map(server_name).collect();
     let answer = if others.is_empty() {
         t!("player-bet-answer", server = last)
     } else {
         t!("player-bet-answers", others = others.join(", "), last)
     };
 
-    let names = ServerNames::of(world);
     if bet.is_some_and(|bet| caption.winners.contains(&bet)) {
-        return Some(names.apply(&t!("player-bet-won", answer)));
+        return Some(t!("player-bet-won", answer));
     }
 
-    let mut outcome = names.apply(&match bet {
+    let mut outcome = match bet {
         Some(bet) => t!("player-bet-lost", bet, answer),
         None => answer,
-    });
+    };
     if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
         outcome.push(' ');
         outcome.push_str(&emphasis::plain(explanation));

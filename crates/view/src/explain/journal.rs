@@ -9,6 +9,7 @@ use raftworks_sim::{Action, ServerId, StepDownReason, Time};
 
 use crate::describe::{self, capitalize, is_reverse};
 use crate::i18n;
+use crate::server_names::server_name;
 use crate::setup::{has_scripted_action, is_new_cluster};
 use crate::{about_servers, t};
 
@@ -233,5 +234,5 @@ fn event_text(event: &SignificantEvent, is_two_way: bool, scenario: &Scenario) -
 }
 
 fn does(server: ServerId, label: &str) -> String {
-    format!("S{server} {label}")
+    format!("{} {label}", server_name(server))
 }

@@ -3,7 +3,6 @@
 use super::Snapshot;
 use crate::explain::status::{cluster_status, observed_status};
 use crate::sequence::viewport::ViewWindow;
-use crate::server_names::ServerNames;
 use crate::timeline::{Position, join_sentences};
 use crate::{i18n, t};
 
@@ -59,5 +58,5 @@ fn state(snapshot: &Snapshot) -> String {
         let status = cluster_status(world);
         (status.headline, status.reason)
     };
-    ServerNames::of(world).apply(&join_sentences(&[&headline, &details]))
+    join_sentences(&[&headline, &details])
 }

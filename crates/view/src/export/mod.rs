@@ -26,7 +26,6 @@ use crate::markup::{emphasis, shorten};
 use crate::selection::Selection;
 use crate::sequence::image::{self, TOP_MARGIN, lane_names_width};
 use crate::sequence::{Framing, Plot};
-use crate::server_names::ServerNames;
 use crate::timeline::{Pacer, Position, join_sentences};
 
 /// The least width of a picture, in CSS pixels. A slide scales it up, so that a small width makes
@@ -204,7 +203,6 @@ fn add_failure(frame: &mut FinalFrame, counterexample: &Counterexample, run: &Ru
     } else {
         join_sentences(&[&step.sentence, step.objection.as_deref().unwrap_or("")])
     };
-    let text = ServerNames::of(run.world()).apply(&text);
     frame.caption = Some(shorten(&text, MAX_FAILURE_CHARS));
 }
 

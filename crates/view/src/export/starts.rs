@@ -7,7 +7,6 @@ use super::Snapshot;
 use crate::app::document::Work;
 use crate::app::history::actions_label;
 use crate::markup::{emphasis, shorten};
-use crate::server_names::ServerNames;
 use crate::timeline::steps::Steps;
 use crate::timeline::{Clip, Position};
 use crate::{describe, i18n, t};
@@ -168,10 +167,6 @@ impl Landmark<'_> {
             Landmark::Mark(mark) => run
                 .event_at(mark.number)
                 .map_or_default(|event| describe::event_sentence(&event).text),
-        };
-        let event = match self {
-            Landmark::Caption => event,
-            _ => ServerNames::of(run.world()).apply(&event),
         };
         t!(
             "export-start",

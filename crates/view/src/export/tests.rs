@@ -342,6 +342,7 @@ fn a_recording_shows_none_of_its_scenarios_captions() {
 #[test]
 fn a_picture_has_the_selection_and_the_authors_names() {
     let run = run_of(&format!("{ELECTED}server 1 label \"alpha\"\n"), 300_000);
+    let _names = crate::server_names::enter(run.scenario());
     let picture = Snapshot::new(Screen {
         run: &run,
         pacer: &Pacer::at(&run, run.world().now()),

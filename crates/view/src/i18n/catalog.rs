@@ -9,6 +9,8 @@ use std::fmt::Display;
 use std::str::Chars;
 use std::sync::OnceLock;
 
+use crate::server_names;
+
 // These must equal the markers that `raftworks-i18n-build` writes.
 const SEPARATOR: char = '\0';
 const VARIABLE: char = '\x01';
@@ -65,7 +67,7 @@ impl<'a> Expander<'a> {
         let mut text = String::new();
         loop {
             match self.rest.next() {
-                Some(VARIABLE) => text.push_str(&self.variable()),
+                Some(VARIABLE) => server_names::append(&mut text, self.variable()),
                 Some(SELECT) => text.push_str(&self.select()),
                 Some(END) | None => return text,
                 Some(letter) => text.push(letter),
@@ -74,18 +76,18 @@ impl<'a> Expander<'a> {
     }
 
     /// Reads the name of a variable, and returns its value.
-    fn variable(&mut self) -> String {
+    fn variable(&mut self) -> &'a dyn Display {
         let name = self.word();
         match self.names.iter().position(|other| *other == name) {
-            Some(position) => self.values[position].to_string(),
+            Some(position) => self.values[position],
             // `t!` rejects a missing argument at compile time.
-            None => String::new(),
+            None => &"",
         }
     }
 
     /// Reads a selector with all its variants, and returns the first variant that matches.
     fn select(&mut self) -> String {
-        let value = self.variable();
+        let value = self.variable().to_string();
         let mut selected = None;
         loop {
             let key = self.word();

@@ -27,7 +27,8 @@ include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 ///
 /// `t!("id")` and `t!("id.attribute")` return a cached `&'static str`. With arguments, as in
 /// `t!("id", server = id, term)`, the result is a `String`. Arguments are borrowed and rendered
-/// with `Display`; one named `count` can also select a plural form.
+/// with `Display`; one named `count` can also select a plural form. A server, written
+/// `S{ $server }`, gets its [name](crate::server_names).
 ///
 /// An unknown message does not compile, and neither does a missing or unknown argument:
 ///

@@ -12,6 +12,7 @@ use raftworks_sim::{
 
 use crate::markup::shorten;
 use crate::selection::Selection;
+use crate::server_names::server_name;
 use crate::{describe, t};
 
 /// Maximum length of an external message's own text, in characters.
@@ -110,7 +111,7 @@ fn volatile_state(host: &Host) -> Vec<InspectorField> {
             ("nextIndex", next_index),
         ] {
             fields.extend(index.map(|index| InspectorField {
-                name: format!("{name}[S{}]", follower.id).into(),
+                name: format!("{name}[{}]", server_name(follower.id)).into(),
                 value: index.to_string(),
             }));
         }
@@ -125,7 +126,7 @@ fn link_fields(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<In
         let latency = link.settings.latency;
         let loss = Percent(link.settings.loss_ppm);
         fields.push(InspectorField {
-            name: format!("S{from} → S{to}").into(),
+            name: format!("{} → {}", server_name(from), server_name(to)).into(),
             value: match link.distance_us {
                 0 => t!("inspector-link", latency, loss),
                 us => t!(

@@ -8,6 +8,7 @@ use raftworks_sim::{
 };
 
 use crate::describe::servers;
+use crate::server_names::named;
 use crate::t;
 
 /// A server's role in a configuration.
@@ -174,7 +175,7 @@ pub fn reconfiguration(rows: &[MemberRow]) -> Result<Action, String> {
             MemberRole::NonMember => {}
         }
     }
-    members.build().map_err(|error| error.to_string())?;
+    members.build().map_err(|error| named(&error))?;
 
     let change = MemberChange::Replace {
         members,

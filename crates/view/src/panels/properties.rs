@@ -1,6 +1,7 @@
 //! View model of the Properties panel: the five guarantees of the paper's Figure 3, and
 //! linearizability. The invariants that support them appear only once they are violated.
 
+use crate::server_names::named;
 use raftworks_check::{LinearizabilityResult, PROPERTIES, Property, Violation};
 use raftworks_scenario::ScenarioWorld;
 
@@ -49,7 +50,7 @@ fn status(world: &ScenarioWorld, property: Property) -> PropertyStatus {
     if let Some(first) = violations.find(|violation| violation.property == property) {
         return PropertyStatus::Violated {
             event: first.event,
-            detail: first.detail.to_string(),
+            detail: named(&first.detail),
             is_warning: !world.violations().contains(first),
         };
     }

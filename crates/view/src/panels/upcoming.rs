@@ -11,6 +11,7 @@ use crate::describe::{self, client_in, client_name, message_name};
 use crate::i18n::{self, duration};
 use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
+use crate::server_names::server_name;
 use crate::t;
 
 /// Maximum number of upcoming simulator events to list.
@@ -314,7 +315,7 @@ pub(crate) fn is_receiver_down(world: &ScenarioWorld, in_flight: &InFlightMessag
 fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
     let id = in_flight.id;
     let endpoint = |address: Address| match address {
-        Address::Server(server) => format!("S{server}"),
+        Address::Server(server) => server_name(server),
         Address::Client(client) => client_in(world, client.0),
     };
 

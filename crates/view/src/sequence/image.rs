@@ -18,7 +18,7 @@ pub const TOP_MARGIN: f64 = 12.0;
 /// Returns the width reserved for the lane names of `run`, in CSS pixels.
 pub fn lane_names_width(run: &Run) -> f64 {
     (0..run.server_lanes())
-        .map(|lane| NAMES_INDENT + badge_width(&describe::named_lane(run, lane)))
+        .map(|lane| NAMES_INDENT + badge_width(&describe::lane(run, lane)))
         .fold(MIN_NAMES_WIDTH, f64::max)
         .round()
 }
@@ -38,7 +38,7 @@ pub fn markup(plot: &Plot<'_>, now: Time) -> String {
     };
     names.rect(ShapeStyle::fill(Layer::Background, Paint::Surface), column);
     for (lane, y) in plot.lanes() {
-        let name = describe::named_lane(plot.run, lane);
+        let name = describe::lane(plot.run, lane);
         names.label(Paint::Ink, NAMES_INDENT - width, y + 4.0, name);
     }
 

@@ -6,7 +6,7 @@ use super::axis::{AXIS_HEIGHT, TIME_LABEL_BOTTOM};
 use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use crate::describe::Tone;
 use crate::markup::svg::Point;
-use crate::server_names::ServerNames;
+use crate::server_names;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
 const LANE_CLEARANCE: f64 = 15.0;
@@ -90,19 +90,12 @@ fn draw_pill(list: &mut DisplayList, style: ShapeStyle, bounds: Rect, inset: f64
 }
 
 /// The rectangles that labels and symbols occupy so far.
+#[derive(Default)]
 pub(super) struct LabelPlacer {
     taken: Vec<Rect>,
-    names: ServerNames,
 }
 
 impl LabelPlacer {
-    pub(super) fn new(names: ServerNames) -> LabelPlacer {
-        LabelPlacer {
-            taken: Vec::new(),
-            names,
-        }
-    }
-
     /// Keeps later labels off a symbol that extends `reach` pixels from its `center`.
     pub(super) fn keep_clear(&mut self, center: Point, reach: f64) {
         self.taken.push(Rect {
@@ -114,8 +107,8 @@ impl LabelPlacer {
     }
 
     /// Draws `text` at the first of `positions` that is free, and returns that position. Draws
-    /// nothing if they are all taken, out of view or on the time axis. The servers have their names
-    /// if there is room for them.
+    /// nothing if they are all taken, out of view or on the time axis. Names are shortened if there
+    /// is no room for them.
     pub(super) fn place(
         &mut self,
         list: &mut DisplayList,
@@ -123,14 +116,14 @@ impl LabelPlacer {
         badge: Badge,
         positions: &[Point],
     ) -> Option<Point> {
-        let named = self.names.apply(text);
-        if named != text
-            && badge_width(&named) <= list.width
-            && let Some(position) = self.place_verbatim(list, &named, badge, positions)
+        let short = server_names::current().abbreviate(text);
+        if short != text
+            && badge_width(text) <= list.width
+            && let Some(position) = self.place_verbatim(list, text, badge, positions)
         {
             return Some(position);
         }
-        self.place_verbatim(list, text, badge, positions)
+        self.place_verbatim(list, &short, badge, positions)
     }
 
     fn place_verbatim(

@@ -5,9 +5,11 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::ServerId;
 use raftworks_view::cluster::{DisplayOptions, Painter, Viewport};
-use raftworks_view::describe::{self, Narrator};
-use raftworks_view::explain::narration::{spoken_status, status_text};
-use raftworks_view::server_names::ServerNames;
+use raftworks_view::controls;
+use raftworks_view::describe::{self, Label, Narrator};
+use raftworks_view::explain::narration::{spoken_status, status_text, stop_reason};
+use raftworks_view::selection::Selection;
+use raftworks_view::server_names;
 use raftworks_view::timeline::Pacer;
 
 use super::{generate, runs, seeds};
@@ -18,16 +20,19 @@ const MAX_EVENTS: u64 = 400;
 /// Returns the sentences about the last event and the state after it, as a user reads or hears them.
 fn sentences(run: &Run, narrator: &Narrator) -> Vec<String> {
     let world = run.world();
-    let names = ServerNames::of(run.world());
     let (headline, details) = status_text(run);
-    let event = names.apply(&describe::last_event_sentence(world).text);
+    let event = describe::last_event_sentence(world).text;
     let mut texts = vec![headline, details, spoken_status(run), event];
-    texts.extend(
-        narrator
-            .labels(world)
-            .iter()
-            .map(|label| names.apply(&label.sentence())),
-    );
+    texts.extend(narrator.labels(world).iter().map(Label::sentence));
+    texts.extend(stop_reason(run));
+
+    for selection in [
+        Selection::Server(ServerId(1)),
+        Selection::Link(ServerId(1), ServerId(2)),
+    ] {
+        let buttons = controls::buttons(world, selection);
+        texts.extend(buttons.into_iter().map(|button| button.label));
+    }
 
     let viewport = Viewport {
         width: 1_200.0,
@@ -36,7 +41,9 @@ fn sentences(run: &Run, narrator: &Narrator) -> Vec<String> {
     };
     let pacer = Pacer::at(run, world.now());
     let parts = Painter::default().paint(world, &pacer, viewport, &DisplayOptions::default());
-    let links = parts.iter().filter(|part| part.class.starts_with("link"));
+    let links = parts
+        .iter()
+        .filter(|part| part.class.starts_with("link") || part.class.starts_with("server"));
     texts.extend(links.map(|part| part.accessible_name.clone()));
     texts
 }
@@ -54,6 +61,7 @@ fn names_change_no_claim_and_leave_no_number() {
         };
 
         let [numbered, named] = [plain, labeled].map(|scenario| {
+            let _names = server_names::enter(&scenario);
             let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
             let mut narrator = Narrator::new(run.world());
             let mut texts = Vec::new();
@@ -66,7 +74,9 @@ fn names_change_no_claim_and_leave_no_number() {
 
         assert_eq!(numbered.len(), named.len(), "seed {seed}");
         for (numbered, named) in numbered.iter().zip(&named) {
-            assert_eq!(&named.replace("node.", "S"), numbered, "seed {seed}");
+            // A list of names has commas, and a configuration's numbers have no letter.
+            let bare = |text: &str| text.replace("node.", "").replace(['S', ','], "");
+            assert_eq!(bare(named), bare(numbered), "seed {seed}");
             let mut after_s = named.split('S').skip(1);
             assert!(
                 !after_s.any(|rest| rest.starts_with(char::is_numeric)),

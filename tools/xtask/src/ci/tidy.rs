@@ -31,6 +31,12 @@ const DETERMINISTIC_SOURCES: [&str; 5] = [
 /// Nondeterministic types, which the core and the simulator must not use.
 const NONDETERMINISTIC: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
+/// The code that shows runs, whose servers can have names.
+const VIEW_SOURCES: [&str; 2] = ["crates/view/src/", "web/src/"];
+
+/// The parts of that code that may write a server's number. A lab's servers have no names.
+const NUMBER_WRITERS: [&str; 4] = ["/server_names/", "/cluster/server.rs", "/labs/", "/tests"];
+
 /// Checks every file that is tracked, or untracked and not ignored.
 pub(crate) fn check() -> TaskResult {
     let mut list = command("git");
@@ -162,6 +168,12 @@ fn check_rust_line(file: &str, line: &str, mut report: impl FnMut(String)) {
         if line.contains(word) {
             report(format!("`{word}` must not be committed"));
         }
+    }
+
+    let is_view = VIEW_SOURCES.iter().any(|prefix| file.starts_with(prefix));
+    let may_write_numbers = !is_view || NUMBER_WRITERS.iter().any(|part| file.contains(part));
+    if !may_write_numbers && line.contains("format!(") && line.contains("S{") {
+        report("a server may have a name; use `server_name` or `t!`".to_owned());
     }
 
     let must_be_deterministic = DETERMINISTIC_SOURCES

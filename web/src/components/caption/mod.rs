@@ -14,7 +14,7 @@ use raftworks_view::explain::narration::{
 };
 use raftworks_view::markup::direction::direction;
 use raftworks_view::{i18n, t};
-pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers, with_names};
+pub use text::{cue_line, emphasized, headline, prose, with_cells, with_identifiers};
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
@@ -203,7 +203,7 @@ fn sentence(view: &CaptionView, has_history: bool, after: Option<Html>) -> Html 
         is_long.then_some("is-long"),
     );
     html! {
-        <div {class} {dir} data-part="sentence" data-announce={spoken} data-verbatim="">
+        <div {class} {dir} data-part="sentence" data-announce={spoken}>
             { text::caption(narration) }
             if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
                 <p class="citation" data-part="newest-line" data-announce={view.spoken_newest_line.clone()}>
@@ -266,7 +266,7 @@ pub fn notices(player: &Player, notice: Option<&str>, stop_reason: Option<&str>)
         <div>
             if let Some(notice) = notice {
                 <p class="notice" data-part="notice" data-announce={notice.to_owned()}>
-                    <span>{ with_names(player, notice) }</span>
+                    <span>{ with_identifiers(notice) }</span>
                     <button type="button" aria-label={t!("page-close")} onclick={dismiss}>
                         { icon(Icon::Cross) }
                     </button>

@@ -8,8 +8,6 @@ use raftworks_view::markup::identifiers::split_at_identifiers;
 use raftworks_view::markup::line_breaks::split_at_phrases;
 use yew::prelude::*;
 
-use crate::player::Player;
-
 /// Length in characters above which a headline uses a smaller font.
 const LONG_HEADLINE_CHARS: usize = 74;
 
@@ -112,11 +110,6 @@ pub fn with_identifiers(text: &str) -> Html {
         }
     };
     split_at_identifiers(text).into_iter().map(piece).collect()
-}
-
-/// Like [`with_identifiers`], for a generated text, which gets the servers' names.
-pub fn with_names(player: &Player, text: &str) -> Html {
-    with_identifiers(&player.named(text))
 }
 
 /// Renders an icon that shows how the preceding word is drawn in the cluster view.

@@ -1,8 +1,9 @@
 //! Applies the user's actions, such as crashing a server, to the current run.
 
 use raftworks_sim::{Action, EventKind, SkipReason};
+use raftworks_view::app::branches::list::stored_name;
 use raftworks_view::app::commands::confine_user;
-use raftworks_view::app::history::actions_label;
+use raftworks_view::server_names::named;
 use raftworks_view::t;
 
 use super::{Notice, Origin, Playback};
@@ -45,7 +46,7 @@ impl Playback {
         self.notice = None;
         let before = self.run.moment();
         if self.is_in_past() {
-            self.fork(&actions_label(&actions), (self.pacer.now(), before));
+            self.fork(&stored_name(&actions), (self.pacer.now(), before));
         }
         self.clear_redo();
 
@@ -62,7 +63,7 @@ impl Playback {
             && !has_effect
         {
             self.notice = Some(Notice {
-                text: reason.to_string(),
+                text: named(&reason),
                 expiry_ms: Some(self.pacer.screen_ms() + SKIP_NOTICE_MS),
             });
         }

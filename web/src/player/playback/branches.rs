@@ -6,9 +6,10 @@ use std::rc::Rc;
 
 use raftworks_scenario::RunAction;
 use raftworks_sim::Time;
+use raftworks_view::app::branches::list::stored_name;
 use raftworks_view::app::branches::{BranchTree, MAX_BRANCHES};
 use raftworks_view::app::document::Bookmark;
-use raftworks_view::app::history::{HistoryStep, actions_label};
+use raftworks_view::app::history::HistoryStep;
 use raftworks_view::{markup, t};
 
 use super::{Playback, Position};
@@ -85,7 +86,7 @@ impl Playback {
 /// Returns the name of a branch that begins with `command`.
 pub(super) fn name_of(command: &[RunAction]) -> String {
     let actions: Vec<_> = command.iter().map(|done| done.action.clone()).collect();
-    actions_label(&actions)
+    stored_name(&actions)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use raftworks_view::explain::why;
 use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
-use crate::components::caption::with_names;
+use crate::components::caption::with_identifiers;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
@@ -48,9 +48,9 @@ pub(super) fn Report(ui: &UiContext) -> Html {
     html! {
         if let Some(report) = &*report {
             <section class="about" data-part="report">
-                <h3>{ ui.player.named(&t!("report-title", action = report.title.as_str())) }</h3>
+                <h3>{ t!("report-title", action = report.title.as_str()) }</h3>
                 <dl class="fields">{ for report.fields.iter().map(|field| html! {
-                    <div key={&*field.name}><dt>{ with_names(&ui.player, &field.name) }</dt><dd>{ with_names(&ui.player, &field.value) }</dd></div>
+                    <div key={&*field.name}><dt>{ with_identifiers(&field.name) }</dt><dd>{ with_identifiers(&field.value) }</dd></div>
                 }) }</dl>
             </section>
         }
@@ -124,7 +124,7 @@ fn use_close_when_outdated(ui: &UiContext, event: u64) {
 }
 
 fn answer_step(player: &Player, step: &why::WhyStep) -> Html {
-    let text = with_names(player, &step.text);
+    let text = with_identifiers(&step.text);
     let player = player.clone();
     let event = step.event;
     let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));

@@ -1,7 +1,10 @@
 //! View model of the branch menu.
 
+use raftworks_sim::{Action, ServerId};
+
 use super::{Branch, BranchTree};
-use crate::t;
+use crate::app::history::actions_label;
+use crate::{server_names, t};
 
 /// An entry in the list of branches.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -59,6 +62,61 @@ fn branch_name<R>(branch: &Branch<R>) -> String {
     if branch.name.is_empty() {
         t!("branch-original").to_owned()
     } else {
-        branch.name.clone()
+        with_server_names(&branch.name)
+    }
+}
+
+/// Returns the name to store for a branch that begins with `actions`. It has the servers' numbers,
+/// because their names can change.
+pub fn stored_name(actions: &[Action]) -> String {
+    let _numbers = server_names::enter_numbers();
+    actions_label(actions)
+}
+
+/// Returns a [`stored_name`] with the servers' names, except in the key and value of a request.
+fn with_server_names(stored: &str) -> String {
+    let read = t!("command-read-it", key = "");
+    let is_request = stored.contains('=') || stored.contains(&read);
+    let start = if is_request {
+        stored.rfind(": ").unwrap_or(stored.len())
+    } else {
+        0
+    };
+
+    let mut name = stored[..start].to_owned();
+    for piece in stored[start..].split_inclusive([' ', ',', '’']) {
+        let word = piece.trim_end_matches([' ', ',', '’']);
+        match word.strip_prefix('S').map(str::parse) {
+            Some(Ok(id)) => name += &server_names::server_name(ServerId(id)),
+            _ => name += word,
+        }
+        name += &piece[word.len()..];
+    }
+    name
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_scenario::{Scenario, parse_action};
+
+    use super::*;
+
+    #[test]
+    fn a_branch_is_stored_with_numbers_and_shown_with_names() {
+        let labels = "server 1 label \"S0\"; server 2 label \"S1\"; server 3 label \"Oslo\"";
+        let _names = server_names::enter(&Scenario::parse(labels).unwrap());
+        for line in [
+            "crash 2",
+            "cut 1 -> 3",
+            "partition 1 2 | 3",
+            "write S3=S2",
+            "write owner=S2 to 3",
+            "read S3",
+        ] {
+            let actions = [parse_action(line).unwrap()];
+            let stored = stored_name(&actions);
+            assert!(!stored.contains("Oslo"), "{stored}");
+            assert_eq!(with_server_names(&stored), actions_label(&actions));
+        }
     }
 }

@@ -10,7 +10,8 @@ use raftworks_sim::{
 };
 
 use super::UiCommand;
-use crate::{i18n, t};
+use crate::server_names::server_list;
+use crate::t;
 
 /// Maximum number of servers that a button names.
 const MAX_NAMED_SERVERS: usize = 3;
@@ -60,7 +61,7 @@ fn in_button_order(sides: &[Vec<ServerId>]) -> Vec<&[ServerId]> {
 
 fn side_name(side: &[ServerId]) -> String {
     if side.len() <= MAX_NAMED_SERVERS {
-        i18n::join(side.iter().map(|id| format!("S{id}")), " ")
+        server_list(side)
     } else {
         t!("player-side-of", server = side[0])
     }

@@ -21,7 +21,7 @@ use raftworks_sim::{Action, Host, ServerId, Time};
 
 use crate::explain::status::cluster_status;
 use crate::markup::emphasis;
-use crate::server_names::ServerNames;
+use crate::server_names;
 use crate::t;
 use crate::timeline::steps::{Hold, Steps};
 use crate::timeline::{Clip, Position, join_sentences};
@@ -180,8 +180,9 @@ pub fn scripted_run(run: &Run) -> Run {
 
 /// Says who leads, and what is broken.
 fn status(run: &Run) -> String {
+    let _names = server_names::enter(run.scenario());
     let status = cluster_status(run.world());
-    ServerNames::of(run.world()).apply(&join_sentences(&[&status.headline, &status.reason]))
+    join_sentences(&[&status.headline, &status.reason])
 }
 
 /// Returns the action for a tap on `server`.

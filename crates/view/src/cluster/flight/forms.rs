@@ -58,8 +58,8 @@ pub(super) fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Conten
     {
         texts.insert(0, t!("drawing-posing-as", words = words.text, server));
     }
-    let with_and_without_names = |text: String| [material.names.apply(&text), text];
-    let mut texts: Vec<String> = texts.into_iter().flat_map(with_and_without_names).collect();
+    let long_and_short = |text: String| [text.clone(), material.names.abbreviate(&text)];
+    let mut texts: Vec<String> = texts.into_iter().flat_map(long_and_short).collect();
     texts.dedup();
     texts.into_iter().map(Contents::Words).collect()
 }
@@ -92,7 +92,7 @@ fn cell_wordings(
     while !entries.is_empty() {
         let cells = entries.iter().map(|entry| Cell {
             term: entry.term,
-            text: style.named(&layout.material.names, &entry.text),
+            text: style.fit(&layout.material.names, &entry.text),
             is_noop: entry.is_noop,
             state: CellState::Open,
         });

@@ -207,7 +207,7 @@ impl Flight {
     }
 
     fn draw(&mut self, cx: &Context<'_>, shown: &ShownMessage<'_>) {
-        self.part = Rc::new(self.draw_message(cx, shown.message));
+        self.part = Rc::new(self.draw_message(shown.message));
 
         let has_arrow = self.course.shape.has_words()
             || (self.state.has_words && cx.layout.ring.is_none())
@@ -215,7 +215,7 @@ impl Flight {
         self.arrow = has_arrow.then(|| Rc::new(self.draw_arrow()));
     }
 
-    fn draw_message(&self, cx: &Context<'_>, message: &InFlightMessage) -> SvgPart {
+    fn draw_message(&self, message: &InFlightMessage) -> SvgPart {
         let state = self.state;
         let shape = &self.course.shape;
 
@@ -244,7 +244,7 @@ impl Flight {
                 class,
                 drawing,
                 target,
-                &cx.layout.material.names.apply(&accessible_name(message)),
+                &accessible_name(message),
             )
         };
         part.is_transient = true;

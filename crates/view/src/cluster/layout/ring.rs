@@ -84,7 +84,7 @@ impl Layout {
             .collect();
     }
 
-    /// Returns the width of a column for the servers' names or, if those are too long, their numbers.
+    /// Returns the width of a column for the servers' names or, if those are too long, their short forms.
     fn name_column_ems(&self) -> f64 {
         let names = self
             .seating

@@ -63,7 +63,7 @@ pub(in crate::cluster) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> 
         let words = layout
             .material
             .names
-            .apply_if(&words, &|named| place(named).is_some());
+            .fit(&words, &|words| place(words).is_some());
         if let Some(plate) = place(&words) {
             plate.draw(&mut drawing, "behind");
             let line = TextBox::centered(plate.center, size, plate.width - 2.0 * TEXT_INSET);

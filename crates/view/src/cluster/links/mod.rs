@@ -21,6 +21,7 @@ use super::{SvgPart, classes};
 use crate::controls::is_cut;
 use crate::markup::svg::{Drawing, curve_to, polyline};
 use crate::selection::Selection;
+use crate::server_names::server_name;
 use crate::t;
 
 /// The place of the bar on a one-way cut, as a fraction of the way between the two servers.
@@ -157,13 +158,13 @@ impl LinkView {
     /// Describes one kind of fault, if the link has it. Where the directions differ, names the
     /// worse.
     fn fault_text(&self, kind: FaultKind) -> Option<String> {
-        let (a, b) = self.ends;
+        let [a, b] = [self.ends.0, self.ends.1].map(server_name);
         let [forward, reverse] = self.faults.map(|faults| kind.amount(faults));
         match forward.cmp(&reverse) {
             Ordering::Equal if forward == 0 => None,
             Ordering::Equal => Some(kind.describe(forward)),
-            Ordering::Greater => Some(format!("S{a}→S{b} {}", kind.describe(forward))),
-            Ordering::Less => Some(format!("S{b}→S{a} {}", kind.describe(reverse))),
+            Ordering::Greater => Some(format!("{a}→{b} {}", kind.describe(forward))),
+            Ordering::Less => Some(format!("{b}→{a} {}", kind.describe(reverse))),
         }
     }
 

@@ -16,7 +16,6 @@ use super::{SvgPart, classes};
 use crate::describe::{cell_text, is_filler};
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::markup::term_colors::term_class;
-use crate::server_names::ServerNames;
 use crate::t;
 
 /// The least gap between two cells, in pixels.
@@ -108,7 +107,7 @@ impl LogView {
         let columns = Columns::new(cx, window);
         let mut slots = visible_slots(cx, window, host);
         for cell in slots.iter_mut().filter_map(|slot| slot.entry.as_mut()) {
-            cell.text = columns.cell.named(&cx.layout.material.names, &cell.text);
+            cell.text = columns.cell.fit(&cx.layout.material.names, &cell.text);
         }
         let hidden = hidden_terms(window, host, &slots);
         LogView {
@@ -167,7 +166,7 @@ impl LogView {
 
         let class = classes(&["log"], &[(self.is_down, "is-down")]);
         let mut part = SvgPart::decorative(format!("log-{}", self.id), class, drawing);
-        part.accessible_name = self.accessible_name(&layout.material.names);
+        part.accessible_name = self.accessible_name();
         part
     }
 
@@ -235,8 +234,8 @@ impl LogView {
         }
     }
 
-    fn accessible_name(&self, names: &ServerNames) -> String {
-        let mut name = names.apply(&t!("cluster-log", server = self.id));
+    fn accessible_name(&self) -> String {
+        let mut name = t!("cluster-log", server = self.id);
         if let Some(words) = &self.early_end {
             name.extend([", ", words]);
         }

@@ -31,6 +31,7 @@ use super::{Control, DisplayOptions, LogScroll, SvgPart, Viewport, annotations, 
 use crate::mentions::Mentions;
 use crate::panels::members::effective_configuration;
 use crate::selection::Selection;
+use crate::server_names;
 use crate::timeline::Pacer;
 
 /// Draws the cluster view. It remembers the seats, the window on the logs and the parts.
@@ -157,9 +158,7 @@ impl View {
             View::Link(link) => {
                 let (a, b) = link.ends;
                 let ends = [layout.server(a), layout.server(b)];
-                let mut part = link.draw(layout.link(a, b), ends, layout.font);
-                part.accessible_name = layout.material.names.apply(&part.accessible_name);
-                part
+                link.draw(layout.link(a, b), ends, layout.font)
             }
             View::Walls => annotations::walls(layout),
             View::Log(log) => log.draw(layout),
@@ -219,6 +218,7 @@ impl Painter {
         viewport: Viewport,
         options: &DisplayOptions,
     ) -> Vec<Rc<SvgPart>> {
+        let _names = server_names::enter(world.scenario());
         self.update_layout(world, pacer, viewport, options);
         let layout = Rc::clone(&self.layout);
         let cx = &Context {
@@ -269,15 +269,11 @@ impl Painter {
             *self = Painter::arranged(world, &Arrangement::default());
         }
 
-        let mut material = Rc::clone(&self.layout.material);
-        if !material.names.is_current(world) {
-            material = Rc::new(Material::of(world));
-        }
         let mut layout = Layout::new(
             viewport,
             options.is_presentation,
             self.layout.seating.updated(world),
-            material,
+            Rc::clone(&self.layout.material),
         );
         add_cards(&mut layout, world, options.has_user_client);
         if layout != *self.layout || viewport.reduced_motion != self.viewport.reduced_motion {

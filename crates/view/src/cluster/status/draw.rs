@@ -6,7 +6,7 @@ use super::line::{Line, StatusView, StoreText};
 use crate::cluster::SvgPart;
 use crate::cluster::geometry::{RoundedBox, point};
 use crate::cluster::layout::Layout;
-use crate::cluster::server::is_name_needless;
+use crate::cluster::server::{has_names_on_discs, is_name_needless};
 use crate::cluster::text::{self, TextBox};
 use crate::markup::svg::{Anchor, Drawing};
 
@@ -109,10 +109,9 @@ impl StatusView {
     ) {
         let fits = |words: &str| text::width(words, line.size) <= line.max_width + MAX_EXCESS_PX;
 
-        // The names give way to the fact, or to the role if there is none. Beside a small ring,
-        // only a name is drawn anyway.
+        // The names are shortened for the fact, or for the role if there is none. Beside a small
+        // ring, only a name is drawn anyway.
         let names = &layout.material.names;
-        let number = format!("S{}", self.id);
         let needed = if fact.is_empty() { role } else { fact };
         let is_alone = self.is_beside_log(layout) && layout.labels_cover_logs();
         let has_room = |name: &str, rest: &str| {
@@ -122,11 +121,10 @@ impl StatusView {
                 format!("{name} {rest}")
             })
         };
-        let name = Some(names.name(self.id))
-            .filter(|name| has_room(name, needed))
-            .unwrap_or(number);
-        let with_names = |words| names.apply_if(words, &|named| has_room(&name, named));
-        let (role, fact) = (&*with_names(role), &*with_names(fact));
+        let needed = names.abbreviate(needed);
+        let name = names.fit(&names.name(self.id), &|name| has_room(name, &needed));
+        let fitted = |words| names.fit(words, &|words| has_room(&name, words));
+        let (role, fact) = (&*fitted(role), &*fitted(fact));
 
         let role = if role.is_empty() || fact.is_empty() {
             role.to_owned()
@@ -174,14 +172,14 @@ impl StatusView {
         let names = &layout.material.names;
         let has_room = |words: &str| text::width(words, line.size) + padding <= line.max_width;
         let words = &if layout.ring.is_some() {
-            names.apply_if(&format!("S{} {label}", self.id), &has_room)
+            names.fit(&[&names.name(self.id), " ", label].concat(), &has_room)
         } else {
             // The lane says whose label it is, so the subject gives way first.
             let fits = |named: &str| {
                 let max_width = line.max_width - MIN_PLATE_PADDING_EM * line.size;
                 TextBox { max_width, ..line }.fits(named)
             };
-            let label = names.apply_if(label, &fits);
+            let label = names.fit(label, &fits);
             let with_subject = [&names.name(self.id), " ", &label].concat();
             let has_subject =
                 !layout.is_narrow() || layout.is_column() || names.get(self.id).is_some();
@@ -217,9 +215,10 @@ impl StatusView {
 
 /// Returns whether a `label` would leave the name of server `id` nowhere in the picture.
 pub(super) fn hides_name(layout: &Layout, id: ServerId, label: &str) -> bool {
-    let words = layout.material.names.apply(&format!("S{id} {label}"));
+    let words = [&layout.material.names.name(id), " ", label].concat();
     let room = layout.width - layout.margin - MARGIN_GAP_PX - layout.status_left;
     is_name_needless(layout, id)
+        && !has_names_on_discs(layout)
         && text::width(&words, layout.font) + PLATE_PADDING_EM * layout.font > room
 }
 

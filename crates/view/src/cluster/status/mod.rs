@@ -14,6 +14,7 @@ use super::context::Context;
 use super::server::Badge;
 use crate::describe::{STEADY_PERMILLE, cell_text, one_way_cuts, role_name};
 use crate::panels::members::{MemberRole, member_role};
+use crate::server_names::server_name;
 use crate::t;
 
 /// The facts about a server that the picture shows.
@@ -91,7 +92,7 @@ impl Status {
         let name = if node.reports_status() {
             t!("cluster-server", server, term = node.term())
         } else {
-            format!("S{server}")
+            server_name(server)
         };
         let log = t!(
             "cluster-indexes",
@@ -109,7 +110,7 @@ impl Status {
                 .filter(|label| *label != self.role_text),
         );
         facts.extend(node.reports_log().then_some(&*log));
-        cx.layout.material.names.apply(&list(facts))
+        list(facts)
     }
 }
 

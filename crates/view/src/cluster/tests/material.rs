@@ -26,7 +26,7 @@ impl Screen {
 }
 
 #[test]
-fn distinct_labels_name_the_servers_everywhere_but_on_the_disc() {
+fn distinct_labels_name_the_servers_everywhere() {
     let scenario = format!(
         "{LEARNER}; at 200ms add learner 4; at 400ms say \"Now infra3 learns. infra0 leads.\""
     );
@@ -35,7 +35,7 @@ fn distinct_labels_name_the_servers_everywhere_but_on_the_disc() {
 
     screen.seek(400);
     assert_eq!(screen.text("status-1"), "infra0 leader");
-    assert_eq!(screen.text("server-1"), "S1 term 1 infra0");
+    assert_eq!(screen.text("server-1"), "infra0 term 1");
     assert!(screen.text("log-2").ends_with("+infra3"));
     assert!(screen.part("log-2").accessible_name.contains("infra1"));
 
@@ -48,7 +48,7 @@ fn distinct_labels_name_the_servers_everywhere_but_on_the_disc() {
 }
 
 #[test]
-fn shared_labels_and_names_that_do_not_fit_leave_the_numbers() {
+fn shared_labels_leave_the_numbers_and_long_names_are_shortened() {
     let regions =
         "servers 3; server 1 label \"east\"; server 2 label \"east\"; server 3 label \"west\"";
     assert_eq!(
@@ -58,9 +58,32 @@ fn shared_labels_and_names_that_do_not_fit_leave_the_numbers() {
 
     let wide = "servers 3; server 1 label \"WWWWWWWWWWWWWWWW\"; at 0s campaign 1";
     let mut screen = Screen::new(PHONE, wide, 0);
-    screen.play_until(|screen| screen.text("status-2") == "votes for S1");
+    screen.play_until(|screen| screen.text("status-2") == "votes for WWW…");
     screen.seek(200);
-    assert_eq!(screen.text("status-1"), "S1 leader");
+    assert_eq!(screen.text("status-1"), "WWW… leader");
+}
+
+#[test]
+fn names_replace_the_numbers_on_the_discs_if_all_fit() {
+    for (labels, expected) in [
+        (["A", "B", "C"], ["A", "B", "C"]),
+        (["n1", "n2", ""], ["n1", "n2", "S3"]),
+        (["S0", "S1", "S2"], ["S0", "S1", "S2"]),
+        (["S3", "B", ""], ["S3", "B", "#3"]),
+        (["A", "B", "Frankfurt"], ["S1", "S2", "S3"]),
+        (["S2", "Frankfurt", ""], ["S2", "Fra…", "S3"]),
+    ] {
+        let lines = (1..).zip(labels).filter(|(_, name)| !name.is_empty());
+        let lines = lines.map(|(id, name)| format!("; server {id} label \"{name}\""));
+        let scenario = format!("servers 3{}", lines.collect::<String>());
+        for size in [LAPTOP, PHONE, NARROW_FIGURE] {
+            let screen = Screen::new(size, &scenario, 0);
+            for (id, name) in (1..).zip(expected) {
+                let text = screen.text(&format!("server-{id}"));
+                assert_eq!(text.split(' ').next(), Some(name), "{scenario}: {text}");
+            }
+        }
+    }
 }
 
 #[test]

@@ -6,6 +6,7 @@ use raftworks_sim::{
 };
 
 use crate::markup::shorten;
+use crate::server_names::server_name;
 use crate::t;
 
 /// Maximum length of the text in a cell: a key and a value of eight characters each.
@@ -44,10 +45,12 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             shorten_command(&command_text(command), MAX_CELL_CHARS)
         }
         Payload::Configuration(_) => match Change::of(world, entry) {
-            Change::AddLearner(server) | Change::AddVoter(server) => format!("+S{server}"),
-            Change::Promote(server) => format!("↑S{server}"),
-            Change::Demote(server) => format!("↓S{server}"),
-            Change::Remove(server) => format!("−S{server}"),
+            Change::AddLearner(server) | Change::AddVoter(server) => {
+                format!("+{}", server_name(server))
+            }
+            Change::Promote(server) => format!("↑{}", server_name(server)),
+            Change::Demote(server) => format!("↓{}", server_name(server)),
+            Change::Remove(server) => format!("−{}", server_name(server)),
             Change::EnterJoint => t!("cell-joint").to_owned(),
             Change::LeaveJoint | Change::Other => t!("cell-configuration").to_owned(),
         },

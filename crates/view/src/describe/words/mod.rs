@@ -33,6 +33,7 @@ pub use messages::MessageWords;
 use refusals::{Refusal, Refusals};
 
 use crate::markup::shorten;
+use crate::server_names;
 use crate::t;
 
 /// Maximum length of a label's text.
@@ -275,16 +276,25 @@ impl Step<'_> {
             at: Address::Server(self.host.id()),
             kind,
             tone: kind.tone(),
-            text: shorten(text, MAX_LABEL_CHARS),
+            text: if fits_label(text) {
+                text.to_owned()
+            } else {
+                shorten(text, MAX_LABEL_CHARS)
+            },
             term: self.host.node().term(),
             outlined: Vec::new(),
         }
     }
 }
 
+/// Returns whether `text` is short enough for a label. The drawing shortens long names.
+fn fits_label(text: &str) -> bool {
+    server_names::current().length_with_numbers(text) <= MAX_LABEL_CHARS
+}
+
 /// Returns `text`, or `fallback` if a large number or a long command makes it too long for a label.
 fn fitting(text: String, fallback: &str) -> String {
-    if text.chars().count() <= MAX_LABEL_CHARS {
+    if fits_label(&text) {
         text
     } else {
         fallback.to_owned()

@@ -115,7 +115,7 @@ impl CounterexampleStep {
     /// Returns whether the step only says that `violation` occurred.
     pub fn restates(&self, violation: &Violation) -> bool {
         self.objection == Some(property_objection(violation.property))
-            || self.sentence == to_sentence(&violation.detail.to_string())
+            || self.sentence == to_sentence(&violation.detail)
     }
 }
 
@@ -307,7 +307,7 @@ impl Blame {
     fn first_violation(event: u64, first: &Violation) -> Blame {
         Blame {
             event,
-            sentence: to_sentence(&first.detail.to_string()),
+            sentence: to_sentence(&first.detail),
             objection: property_objection(first.property),
             culprit: None,
             rule: None,

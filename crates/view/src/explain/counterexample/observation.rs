@@ -29,7 +29,7 @@ pub(super) fn observation(run: &Run, violation: &Violation) -> String {
         }
         _ => None,
     };
-    text.unwrap_or_else(|| to_sentence(&violation.detail.to_string()))
+    text.unwrap_or_else(|| to_sentence(&violation.detail))
 }
 
 /// Names the entry that `second` has applied at `index`, and an earlier one with its server.

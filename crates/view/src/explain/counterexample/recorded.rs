@@ -15,6 +15,7 @@ use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS};
 use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, describe_steps};
 use crate::cluster::CauseArrow;
+use crate::server_names::named;
 use crate::t;
 
 /// The failure that a run of an external implementation shows.
@@ -38,7 +39,7 @@ impl RecordedFailure {
     /// Returns a sentence that states what was observed.
     pub fn observation(&self) -> String {
         to_sentence(&match self {
-            RecordedFailure::Violation(violation) => violation.detail.to_string(),
+            RecordedFailure::Violation(violation) => named(&violation.detail),
             RecordedFailure::Liveness(_, missed) => {
                 // Round the time limit down to whole milliseconds, for readability.
                 let mut missed = missed.clone();
@@ -136,7 +137,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
 /// Returns the headline and the details for a violation.
 fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
     let headline = headline(&violation.detail);
-    let observation = to_sentence(&violation.detail.to_string());
+    let observation = to_sentence(&violation.detail);
     match (violation.detail, run.latest().node_error()) {
         (ViolationDetail::Aborted(_), Some(error)) => {
             // The headline already names the server.
@@ -165,7 +166,7 @@ fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[V
     let mut notes = Vec::new();
     for violation in own {
         let property = violation.property.name();
-        let detail = violation.detail.to_string();
+        let detail = named(&violation.detail);
         // A decision is checked once it is durable, and that disk write says nothing by itself.
         if notes.is_empty() && matches!(event.kind, EventKind::Written { .. }) {
             step.sentence = to_sentence(&detail);

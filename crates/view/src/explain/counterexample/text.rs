@@ -1,10 +1,13 @@
 //! Text that explains a counterexample: a run that fails because one of Raft's rules was disabled.
 //! The text says what went wrong, such as two leaders in one term, and which step broke the rule.
 
+use std::fmt::Display;
+
 use raftworks_check::{Property, ViolationDetail};
 use raftworks_sim::Rule;
 
 use crate::describe::{self, rule_text};
+use crate::server_names::named;
 use crate::t;
 
 /// Returns the headline for a violation.
@@ -42,13 +45,13 @@ pub(super) fn headline(violation: &ViolationDetail) -> String {
             t!("counterexample-impossible").to_owned()
         }
         ViolationDetail::AppliedTwice { .. } => t!("counterexample-twice").to_owned(),
-        other => to_sentence(&other.to_string()),
+        other => to_sentence(&other),
     }
 }
 
 /// Turns a phrase into a sentence by capitalizing it and appending a period.
-pub(super) fn to_sentence(phrase: &str) -> String {
-    describe::capitalize(phrase) + "."
+pub(super) fn to_sentence(phrase: &dyn Display) -> String {
+    describe::capitalize(&named(phrase)) + "."
 }
 
 /// Returns the sentence that states the disabled `rule`.

@@ -17,7 +17,6 @@ use crate::explain::journal::{newest_line, spoken_newest_line};
 use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colors::term_class;
-use crate::server_names::ServerNames;
 use crate::timeline::{Playhead, join_sentences, split_first_sentence};
 use crate::{describe, t};
 
@@ -55,19 +54,6 @@ pub struct Narration {
 }
 
 impl Narration {
-    fn apply_names(&mut self, names: &ServerNames) {
-        let details = self.details.iter_mut().filter_map(|piece| match piece {
-            CaptionPiece::Text(text) => Some(text),
-            CaptionPiece::Icon(_) => None,
-        });
-        for text in details
-            .chain(&mut self.newest_line)
-            .chain([&mut self.headline])
-        {
-            *text = names.apply(text);
-        }
-    }
-
     /// Returns the caption as plain text, without the newest line of the history.
     pub fn spoken(&self) -> String {
         let mut details = String::new();
@@ -107,8 +93,7 @@ pub enum Audience {
 pub fn status_text(run: &Run) -> (String, String) {
     let status = cluster_status(run.world());
     let details = [status.reason, newest_line(run).unwrap_or_default()].join(" ");
-    let names = ServerNames::of(run.world());
-    (names.apply(&status.headline), names.apply(details.trim()))
+    (status.headline, details.trim().to_owned())
 }
 
 /// Returns the [`status_text`] for a screen reader. The history has a line of its own, because it
@@ -116,7 +101,7 @@ pub fn status_text(run: &Run) -> (String, String) {
 pub fn spoken_status(run: &Run) -> String {
     let status = cluster_status(run.world());
     let sentences = join_sentences(&[&status.headline, &status.reason]);
-    ServerNames::of(run.world()).apply(&[sentences, spoken_newest_line(run)].join("\n"))
+    [sentences, spoken_newest_line(run)].join("\n")
 }
 
 /// Returns whether the scenario's captions are telling the story at the playhead, or are about to.
@@ -134,10 +119,7 @@ pub fn is_narrated(run: &Run) -> bool {
 
 /// Returns the caption for the current playhead position.
 pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
-    let mut generated = narration_without_user(run, playhead, audience);
-    if generated.source != CaptionSource::Scenario {
-        generated.apply_names(&ServerNames::of(run.world()));
-    }
+    let generated = narration_without_user(run, playhead, audience);
     let Some(caption) = run.world().caption().filter(|caption| caption.is_by_user) else {
         return generated;
     };

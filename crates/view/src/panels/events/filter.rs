@@ -11,7 +11,7 @@ use crate::t;
 /// The conditions that an event must meet to be listed. The default has none.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventFilter {
-    /// Text that the caption must contain, ignoring ASCII case, the style of quotes, and spaces
+    /// Text that the caption must contain, ignoring case, the style of quotes, and spaces
     /// around symbols and before units.
     pub text: String,
     /// The server at which the event happened, or one of those that an action targeted.
@@ -80,7 +80,7 @@ fn plain_char(c: char) -> char {
         '‘' | '’' => '\'',
         '“' | '”' => '"',
         '\u{b5}' | '\u{3bc}' => 'u',
-        _ => c.to_ascii_lowercase(),
+        _ => c.to_lowercase().next().unwrap_or(c),
     }
 }
 

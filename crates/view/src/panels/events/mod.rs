@@ -14,7 +14,11 @@ pub use reasons::event_text;
 
 use super::virtual_list::VirtualList;
 use crate::selection::Selection;
+use crate::server_names;
 use crate::{describe, i18n};
+
+/// The longest name that fits into the column of lanes.
+const MAX_LANE_CHARS: usize = 6;
 
 /// The caption cache is cleared when it grows beyond this size.
 const MAX_CACHED_CAPTIONS: usize = 400;
@@ -142,6 +146,8 @@ pub fn events(
     let rows = row_range.zip(numbers).filter_map(|(row, number)| {
         let summary = index.summaries().get(number as usize)?;
         let lane = summary.lane().map(|lane| describe::lane(run, lane));
+        let fits = |name: &str| name.chars().count() <= MAX_LANE_CHARS;
+        let lane = lane.map(|name| server_names::current().fit(&name, &fits));
         Some(EventRow {
             row,
             number,

@@ -16,7 +16,6 @@ use super::{EventGeometry, Highlight, Plot, VIOLATION_LINE, term_paint};
 use crate::describe::{MessageWords, Tone};
 use crate::markup::svg::Point;
 use crate::selection::{Selection, lane_of, lane_of_address};
-use crate::server_names::ServerNames;
 
 /// Length of the shortest arrow that gets a head, in pixels.
 const MIN_LENGTH_FOR_HEAD: f64 = 12.0;
@@ -115,7 +114,7 @@ pub(super) fn draw(
 
     // The most important things get the first choice of room. A partition loses so many heartbeats
     // that their crosses would leave none for the decisions.
-    let mut placer = LabelPlacer::new(ServerNames::of(plot.run.world()));
+    let mut placer = LabelPlacer::default();
     let (minor, major): (Vec<_>, Vec<_>) = arrows
         .iter()
         .filter(|arrow| arrow.end != End::Normal)

@@ -77,6 +77,7 @@ use self::look_ahead::{LookAhead, narration};
 pub use self::plan::{Plan, Progress, Stop};
 use self::scene::Scene;
 use self::wait::Wait;
+use crate::server_names;
 
 /// Screen time for the flight of an important message (rule 1).
 const FLIGHT_MS: f64 = 1_000.0;
@@ -140,6 +141,7 @@ impl Pacer {
     }
 
     fn starting_at(run: &Run, time: Time, screen_ms: f64) -> Pacer {
+        let _names = server_names::enter(run.scenario());
         let now = Instant {
             virtual_us: time.max(run.world().now()).0 as f64,
             screen_ms,
@@ -165,6 +167,7 @@ impl Pacer {
     /// [can continue](Progress::can_continue). A wait may skip any number of events, so the caller
     /// must limit its own work.
     pub fn advance(&mut self, run: &mut Run, wall_ms: &mut f64, plan: Plan) -> Progress {
+        let _names = server_names::enter(run.scenario());
         if run.moment() != self.moment {
             self.reset(run, run.world().now());
         }
@@ -187,6 +190,7 @@ impl Pacer {
 
     /// Shows the action that the user has just performed on `run`.
     pub fn observe(&mut self, run: &Run) {
+        let _names = server_names::enter(run.scenario());
         if run.moment() != self.moment + 1 {
             return self.reset(run, run.world().now());
         }
