@@ -545,3 +545,14 @@ fn a_violation_is_the_headline_of_a_cluster_that_looks_healthy() {
     );
     assert!(status.reason.contains(" is the leader."), "{status:?}");
 }
+
+#[test]
+fn leaving_a_joint_configuration_is_no_second_change() {
+    let run = cluster("at 1s reconfigure 1 2 3 stay; at 2s leave", 3_000);
+    let lines = [
+        "A membership change begins",
+        "The leader starts to leave the joint",
+    ];
+    assert_story(&run, &lines);
+    assert_eq!(history(&run).concat().matches(lines[0]).count(), 1);
+}

@@ -154,7 +154,6 @@ cluster-link = link between S{ $a } and S{ $b }, { $state }
 cluster-message = { $message } from { $from } to { $to }
 cluster-held = , held
 cluster-will-not-arrive = , will not arrive
-cluster-forged = , from an attacker
 cluster-committed = committed
 cluster-uncommitted = not known to be committed
 cluster-skipped = skipped by the state machine

@@ -493,6 +493,7 @@ happened-deliver = The { $message } is delivered at once.
 happened-change = A membership change begins.
     .learner = The change that makes { $servers } a learner begins.
     .voter = The change that makes { $servers } a voter begins.
+    .leave = The leader starts to leave the joint configuration.
 happened-drop = The { $message } is dropped.
 happened-hold = The { $message } is held.
 happened-release = The { $message } is released.

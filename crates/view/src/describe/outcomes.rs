@@ -113,6 +113,7 @@ pub(crate) fn performed_action(
             MemberChange::Remove(_) => t!("happened-remove", servers = first),
             MemberChange::AddLearner(_) => t!("happened-change.learner", servers = first),
             MemberChange::AddVoter(_) => t!("happened-change.voter", servers = first),
+            MemberChange::Leave => t!("happened-change.leave").to_owned(),
             _ => t!("happened-change").to_owned(),
         },
         Action::Transfer { .. } if is_one_server => t!("happened-transfer", servers = first),

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use raftworks_scenario::{EventIndex, EventSummary, EventTag, Run};
+use raftworks_scenario::{EventFlags, EventIndex, EventSummary, EventTag, Run};
 use raftworks_sim::{Action, InFlightMessage, Time};
 
 use super::axis::AXIS_HEIGHT;
@@ -129,7 +129,7 @@ impl<'a> Plot<'a> {
         };
         let from = Point {
             x: self.x_at(self.summary(cause)?.time),
-            y: self.y_of(sender)?,
+            y: self.origin_y(sender, summary.flags.contains(EventFlags::INJECTED))?,
         };
 
         let end_y = match summary.tag {
@@ -138,6 +138,14 @@ impl<'a> Plot<'a> {
         };
         let to = Point { x, y: end_y };
         Some(EventGeometry::Arrow { from, to })
+    }
+
+    /// Returns the y coordinate at which a message starts. An attacker's comes from outside the lanes.
+    fn origin_y(&self, sender: usize, is_injected: bool) -> Option<f64> {
+        if is_injected {
+            return Some(AXIS_HEIGHT);
+        }
+        self.y_of(sender)
     }
 
     /// Returns the y coordinate at which a message stops that does not reach the lane at `y`. It is
@@ -149,14 +157,17 @@ impl<'a> Plot<'a> {
 
     /// Returns the point at which `message` was sent, and that on its receiver's lane at `now`.
     pub(super) fn ends_of(&self, message: &InFlightMessage, now: Time) -> Option<(Point, Point)> {
-        let point = |time, address| {
-            let y = self.y_of(lane_of_address(address, self.run.server_lanes()))?;
-            let x = self.x_at(time);
-            Some(Point { x, y })
+        let lane = |address| lane_of_address(address, self.run.server_lanes());
+        let from = Point {
+            // Releasing a message shifts its own `sent_at`.
+            x: self.x_at(self.summary(message.sent_in)?.time),
+            y: self.origin_y(lane(message.id.from), message.id.is_injected())?,
         };
-        // Releasing a message shifts its own `sent_at`.
-        let sent_at = self.summary(message.sent_in)?.time;
-        Some((point(sent_at, message.id.from)?, point(now, message.id.to)?))
+        let to = Point {
+            x: self.x_at(now),
+            y: self.y_of(lane(message.id.to))?,
+        };
+        Some((from, to))
     }
 
     /// Returns the messages that are still held at the end of the run, with the ends of their

@@ -462,3 +462,18 @@ fn a_vote_request_that_a_fault_stops_has_a_visible_cross_that_opens_it() {
         assert!(selection.exists_in(&run.world_at(moment)));
     }
 }
+
+#[test]
+fn a_forged_message_starts_on_no_lane() {
+    let text = "servers 3\nat 0s timeout 1\nat 200ms forge append from 2 to 3 in term 9\n";
+    let run = run_of(text, 210_000);
+    let plot = plot(&run, window_around(200_000.0));
+    let mut summaries = plot.range().filter_map(|number| plot.summary(number));
+    let forged =
+        summaries.find(|summary| summary.sender_lane() == Some(1) && summary.term().0 == 9);
+
+    let Some(EventGeometry::Arrow { from, .. }) = plot.geometry(forged.unwrap()) else {
+        panic!("no arrow");
+    };
+    assert!(from.y < plot.y_of(0).unwrap());
+}

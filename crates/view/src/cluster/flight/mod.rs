@@ -274,12 +274,12 @@ impl Flight {
 }
 
 fn accessible_name(message: &InFlightMessage) -> String {
-    let mut name = describe::message(message.id);
+    let mut name = match message.tampering {
+        Some(tampering) => describe::tampered_message(message.id, tampering),
+        None => describe::message(message.id),
+    };
     if message.held_at.is_some() {
         name.push_str(t!("cluster-held"));
-    }
-    if message.tampering.is_some() {
-        name.push_str(t!("cluster-forged"));
     }
     if message.outcome != DeliveryOutcome::Arrives {
         name.push_str(t!("cluster-will-not-arrive"));

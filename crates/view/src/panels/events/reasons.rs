@@ -20,7 +20,7 @@ pub fn event_text(world: &ScenarioWorld) -> String {
     };
 
     let with_reason = match describe::main_note(event) {
-        _ if event.is_external => None,
+        _ if event.is_external || event.tampering.is_some() => None,
         Some((server, note)) => decision_with_reason(world, *server, note),
         None => delivered(world).and_then(|message| delivery_with_reason(world, message)),
     };
@@ -135,7 +135,7 @@ fn conflict(world: &ScenarioWorld, host: &Host) -> Option<&'static str> {
         return None;
     }
 
-    // The message may be forged, or come from a server that has been deposed since.
+    // The message may come from a server that has been deposed since.
     let is_leaders_entry = node(world, message.from).is_some_and(|sender| {
         sender.is_leader()
             && sender.term() == host.node().term()
