@@ -91,7 +91,6 @@ selected-type-line = For anything else, type a scenario line after /, such as
 
 ## Typed scenario lines
 
-line-refused = This line has no effect now: { $reason }.
 line-misleading = This would select { $servers }: { $reason }.
 line-needs-editor = This line cannot change a running cluster. Add it to the scenario in the editor.
 

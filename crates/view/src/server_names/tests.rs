@@ -47,7 +47,7 @@ fn the_simulators_errors_get_the_names_and_the_users_text_does_not() {
     let _names = enter_labels(["S0", "S1", "S2"]);
     let reason = FailedPrecondition::Down(ServerId(2));
     assert_eq!(named(&reason), "S1 is down");
-    assert!(t!("line-refused", reason).contains("S1 is down"));
+    assert!(t!("label-action-refused", reason).contains("S1 is down"));
 
     assert_eq!(t!("command-read-it", key = "S2"), "Read S2");
     for line in ["write S1=S2", "write owner=\"S2 and S3\""] {
