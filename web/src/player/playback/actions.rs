@@ -3,7 +3,7 @@
 use raftworks_sim::{Action, EventKind, SkipReason};
 use raftworks_view::app::branches::list::stored_name;
 use raftworks_view::app::commands::confine_user;
-use raftworks_view::server_names::named;
+use raftworks_view::controls::refusal_sentence;
 use raftworks_view::t;
 
 use super::{Notice, Origin, Playback};
@@ -63,7 +63,7 @@ impl Playback {
             && !has_effect
         {
             self.notice = Some(Notice {
-                text: named(&reason),
+                text: refusal_sentence(&reason),
                 expiry_ms: Some(self.pacer.screen_ms() + SKIP_NOTICE_MS),
             });
         }
