@@ -1,8 +1,9 @@
 //! Tests that the user's own captions, names and keys cover and clip nothing.
 
+use serde_json::json;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::{Device, Page};
+use crate::support::{BUILD_CSS, Device, Page};
 
 const SMALL_PHONE: Device = screen(360, 640);
 const LANDSCAPE: Device = screen(844, 390);
@@ -71,7 +72,12 @@ async fn write_still_writes_below_a_caption_on_a_phone() {
 
 #[wasm_bindgen_test]
 async fn the_title_stays_off_a_picture_that_a_long_caption_has_shortened() {
-    for device in [SMALL_PHONE, Device::PHONE, screen(390, 717), screen(390, 718)] {
+    for device in [
+        SMALL_PHONE,
+        Device::PHONE,
+        screen(390, 717),
+        screen(390, 718),
+    ] {
         let page = named(device, "").await;
         add_caption(&page, &"A majority has stored the order. ".repeat(8)).await;
         assert_legible(&page);
@@ -97,9 +103,10 @@ async fn a_projector_shows_all_actions_of_a_server_without_scrolling() {
     page.press("f").await;
     page.click_server(2).await;
 
-    let overflow = "(bar => [bar.scrollWidth - bar.clientWidth, bar.scrollHeight - bar.clientHeight])";
+    let overflow =
+        "(bar => [bar.scrollWidth - bar.clientWidth, bar.scrollHeight - bar.clientHeight])";
     let script = format!("{overflow}(document.querySelector('.action-bar'))");
-    assert_eq!(page.eval(&script), serde_json::json!([0, 0]));
+    assert_eq!(page.eval(&script), json!([0, 0]));
 }
 
 #[wasm_bindgen_test]
@@ -148,4 +155,30 @@ async fn the_speeds_open_above_the_choice_of_a_partition() {
     page.click("Partition").await;
     page.click_on(".pace > summary").await;
     assert_legible(&page);
+}
+
+#[wasm_bindgen_test]
+async fn the_speeds_keep_off_the_servers_in_build() {
+    let page = Page::open_on(SMALL_PHONE, "#tab=build").await;
+    page.eval(&format!(
+        "document.head.appendChild(document.createElement('style')).textContent = {}",
+        json!(BUILD_CSS)
+    ));
+    page.advance_until(|| page.count(".stage .server") > 0)
+        .await;
+    page.click_on(".pace > summary").await;
+    assert_legible(&page);
+}
+
+#[wasm_bindgen_test]
+async fn long_names_leave_room_for_the_rest_of_a_panel() {
+    for device in [SMALL_PHONE, LANDSCAPE] {
+        let page = named(device, "").await;
+        for panel in ["State", "Members", "Events"] {
+            page.click("More controls").await;
+            page.click(panel).await;
+            assert_legible(&page);
+            page.click("Back to the cluster").await;
+        }
+    }
 }

@@ -26,6 +26,8 @@ use crate::player::{Playback, Player, Playhead, UpdateRate};
 
 /// Length in characters above which a caption needs more room than a status.
 const LONG_CAPTION_CHARS: usize = 90;
+/// Length in characters that a status exceeds only if its servers have long names.
+const VERY_LONG_CAPTION_CHARS: usize = 160;
 
 /// Properties of [`CaptionPane`].
 #[derive(Properties, PartialEq)]
@@ -195,12 +197,13 @@ fn sentence(view: &CaptionView, has_history: bool, after: Option<Html>) -> Html 
     let is_passing = view.has_stop && narration.source == CaptionSource::Status;
     let text = narration.spoken();
     let dir = direction(&text);
-    let is_long = text.chars().count() > LONG_CAPTION_CHARS;
+    let length = text.chars().count();
     let spoken = (!is_passing).then_some(text);
     let class = classes!(
         "sentence",
         (narration.source == CaptionSource::User).then_some("by-user"),
-        is_long.then_some("is-long"),
+        (length > LONG_CAPTION_CHARS).then_some("is-long"),
+        (length > VERY_LONG_CAPTION_CHARS).then_some("is-very-long"),
     );
     html! {
         <div {class} {dir} data-part="sentence" data-announce={spoken}>
