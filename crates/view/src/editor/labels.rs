@@ -13,7 +13,11 @@ pub fn status(view: &EditorView) -> String {
     match &errors[..] {
         [] if view.has_initial_logs => t!("editor-logs-unchecked").to_owned(),
         [] => t!("editor-no-errors").to_owned(),
-        [first, ..] => t!("editor-errors", count = errors.len(), error = first),
+        [first, ..] => {
+            // An error is about lines, whose servers keep their numbers.
+            let error = first.to_string();
+            t!("editor-errors", count = errors.len(), error)
+        }
     }
 }
 
@@ -29,6 +33,14 @@ pub fn editor_help() -> [(&'static str, &'static str); 2] {
 mod tests {
     use super::*;
     use crate::editor::editor;
+
+    #[test]
+    fn an_error_keeps_the_numbers_of_named_servers() {
+        let run = crate::run_of("server 1 label \"Oslo\"", 0);
+        let _names = crate::server_names::enter(run.scenario());
+        let status = status(&editor("servers 3\nlog 1: 1 1 3\nlog 2: 1 2 3 3"));
+        assert!(status.contains("S1 also has an entry"), "{status}");
+    }
 
     #[test]
     fn the_status_has_the_help_of_the_first_error() {

@@ -23,7 +23,8 @@ pub fn link_error(error: &LinkError) -> String {
             found,
             expected = expected_text(*expected)
         ),
-        LinkError::BadScenario(error) => t!("link-bad-text", error),
+        // The link's servers are not those on screen, so they must not get their names.
+        LinkError::BadScenario(error) => t!("link-bad-text", error = error.to_string()),
         LinkError::BadAction { number, error } => {
             t!("link-bad-action", number, error)
         }

@@ -48,7 +48,7 @@ impl RecordedFailure {
                 {
                     *within_us -= *within_us % 1_000;
                 }
-                missed.to_string()
+                named(&missed)
             }
         })
     }
