@@ -173,12 +173,20 @@ async fn the_speeds_keep_off_the_servers_in_build() {
 #[wasm_bindgen_test]
 async fn long_names_leave_room_for_the_rest_of_a_panel() {
     for device in [SMALL_PHONE, LANDSCAPE] {
-        let page = named(device, "").await;
+        let page = named(device, &format!("when leader {LONG_WRITE}")).await;
         for panel in ["State", "Members", "Events"] {
             page.click("More controls").await;
             page.click(panel).await;
             assert_legible(&page);
             page.click("Back to the cluster").await;
         }
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_long_title_ends_before_the_indexes() {
+    let text = "title \"Moving the order service to another data center\"\nservers 5";
+    for device in [SMALL_PHONE, Device::PHONE, screen(430, 740)] {
+        assert_legible(&Page::scenario_on(device, text).await);
     }
 }

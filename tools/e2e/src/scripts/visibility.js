@@ -60,12 +60,13 @@ function clippingAncestors(element) {
   return found;
 }
 
-/** Scrolls as a user could, to bring a box to the middle of each scroll container. */
-function reveal(measure, containers) {
+/** Scrolls as a user could, to bring a box to the middle of each scroll container, or to its right. */
+function reveal(measure, containers, toRight) {
   for (const container of containers) {
     const { overflowX, overflowY } = styleOf(container);
     const [box, frame] = [measure(), container.getBoundingClientRect()];
-    if (canScroll(overflowX))
+    if (canScroll(overflowX) && toRight) container.scrollLeft += box.right - frame.right;
+    else if (canScroll(overflowX))
       container.scrollLeft += (box.left + box.right - frame.left - frame.right) / 2;
     if (canScroll(overflowY))
       container.scrollTop += (box.top + box.bottom - frame.top - frame.bottom) / 2;
@@ -103,7 +104,11 @@ function findProblem(element, measure, isControl) {
   const containers = clippingAncestors(isControl ? element.parentElement : element);
   if (!problemInPlace(element, measure(), containers, isControl)) return undefined;
 
-  reveal(measure, containers);
+  reveal(measure, containers, false);
+  if (!problemInPlace(element, measure(), containers, isControl)) return undefined;
+
+  // A table's first column can stay in place, and reach beyond the middle.
+  reveal(measure, containers, true);
   return problemInPlace(element, measure(), containers, isControl);
 }
 
