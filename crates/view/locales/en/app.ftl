@@ -63,6 +63,7 @@ player-servers =
        *[other] { $count } servers
     }
 history-caption = Caption
+history-rename = Rename server
 history-open = Open scenario
 history-one-way = Cut one direction
 history-network = Change network
