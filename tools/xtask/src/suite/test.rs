@@ -54,7 +54,8 @@ fn default_steps() -> Vec<Step> {
             serve::build,
         ),
         Step::in_background("wasm", "wasm-bindgen-test in Chromium", || wasm(Chromium))
-            .needs(Chromium.prerequisites()),
+            .needs(Chromium.prerequisites())
+            .needs(&[ARIAL]),
         Step::new("native", "native tests of all crates", native),
         Step::new("python", "native tests that run Python", || {
             ignored_tests(&["python::", "--skip", "slow::"])
@@ -166,7 +167,8 @@ fn full_steps() -> Vec<Step> {
         Step::in_background("wasm-firefox", "wasm-bindgen-test in Firefox", || {
             wasm(Firefox)
         })
-        .needs(Firefox.prerequisites()),
+        .needs(Firefox.prerequisites())
+        .needs(&[ARIAL]),
         Step::new("build", "the optimized playground", playground::build).needs(&[NPM]),
         Step::new("size", "the download limits", size::check)
             .needs(&[ReferenceRust])
