@@ -214,10 +214,13 @@ fn unrelated_action_does_not_accept_the_invitation() {
                 .fulfills_invitation(&parse_action(&action).unwrap())
         );
         act(&mut run, &action);
-        assert!(
-            captions_until(&mut run.clone(), run.world().now()).len() == 1,
-            "{action}"
-        );
+
+        // The script goes on to its next caption, which no longer describes the run.
+        let mut later = run.clone();
+        while later.next_event_by(run.world().now()).is_some() {}
+        let reached = later.world().caption_count() - run.world().caption_count();
+        assert_eq!(reached, 1, "{action}");
+        assert!(later.world().caption().is_none(), "{action}");
     }
 
     let nothing_to_ask = run_of("servers 3\nat 0s invite restart down\nthen say \"A\"\n");

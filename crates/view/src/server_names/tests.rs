@@ -1,3 +1,5 @@
+//! Tests of the names in generated text, and of their short forms.
+
 use raftworks_scenario::parse_action;
 use raftworks_sim::FailedPrecondition;
 

@@ -41,9 +41,7 @@ fn sentences(run: &Run, narrator: &Narrator) -> Vec<String> {
     };
     let pacer = Pacer::at(run, world.now());
     let parts = Painter::default().paint(world, &pacer, viewport, &DisplayOptions::default());
-    let links = parts
-        .iter()
-        .filter(|part| part.class.starts_with("link") || part.class.starts_with("server"));
+    let links = parts.iter().filter(|part| part.class.starts_with("link"));
     texts.extend(links.map(|part| part.accessible_name.clone()));
     texts
 }

@@ -107,7 +107,7 @@ fn a_partition_is_described_whatever_configuration_its_sides_use() {
     let world = play("configuration-in-snapshot", |_| {});
     assert_eq!(
         cluster_status(&world).reason,
-        "S1 and S2 are partitioned from the rest. A Raft rule is disabled."
+        "S3 is the leader. S1 and S2 are partitioned from the rest. A Raft rule is disabled."
     );
 }
 

@@ -17,7 +17,7 @@ use crate::syntax::value::is_digits;
 
 /// The labels of a scenario's servers.
 pub(crate) struct Labels<'a> {
-    labels: Vec<(ServerId, &'a str)>,
+    by_server: Vec<(ServerId, &'a str)>,
     /// The number of servers at the start.
     servers: u64,
     /// The names that look like a server.
@@ -47,7 +47,7 @@ impl<'a> Labels<'a> {
             }
         }
         Labels {
-            labels,
+            by_server: labels,
             servers: scenario.cluster.servers,
             names: scenario.server_like_names(),
             grammar,
@@ -56,7 +56,7 @@ impl<'a> Labels<'a> {
 
     /// Returns whether `word` is a label, in any letter case.
     pub(crate) fn contains(&self, word: &str) -> bool {
-        let mut labels = self.labels.iter();
+        let mut labels = self.by_server.iter();
         labels.any(|(_, label)| label.eq_ignore_ascii_case(word))
     }
 
@@ -87,7 +87,7 @@ impl<'a> Labels<'a> {
     /// Returns an error at the first server in the valid line `text` that is spelled like another
     /// server's label, as `S1` is among the labels `S0`, `S1` and `S2`.
     pub(crate) fn ambiguity(&self, number: u32, text: &str) -> Option<ParseError> {
-        if self.labels.is_empty() {
+        if self.by_server.is_empty() {
             return None;
         }
 
@@ -127,10 +127,14 @@ impl<'a> Labels<'a> {
             let typed = typed_label(lexeme.rest, label)?;
             Some((typed.len(), typed.contains(label)))
         };
-        let best = self.labels.iter().map(|(_, label)| rank(label)).max()??;
+        let best = self
+            .by_server
+            .iter()
+            .map(|(_, label)| rank(label))
+            .max()??;
 
         let mut servers = Vec::new();
-        for (server, label) in &self.labels {
+        for (server, label) in &self.by_server {
             if rank(label) == Some(best) {
                 servers.push(*server);
             }

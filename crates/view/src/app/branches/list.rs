@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn a_branch_is_stored_with_numbers_and_shown_with_names() {
-        let labels = "server 1 label \"S0\"; server 2 label \"S1\"; server 3 label \"Oslo\"";
+        let labels = "server 1 label \"S0\"\nserver 2 label \"S1\"\nserver 3 label \"Oslo\"";
         let _names = server_names::enter(&Scenario::parse(labels).unwrap());
         for line in [
             "crash 2",

@@ -165,7 +165,7 @@ impl ShareLink {
 
     /// Returns the run before its first event.
     pub fn unplayed_run(&self) -> Result<Run, LinkError> {
-        let scenario = Scenario::parse(self.source.text()).map_err(LinkError::BadScenario)?;
+        let scenario = Scenario::parse(self.source.text()).map_err(bad_scenario)?;
         let run = Run::replay(Arc::new(scenario), self.seed, self.actions.clone());
         Ok(run
             .with_event_index()
@@ -203,13 +203,13 @@ pub enum LinkError {
         expected: ExpectedValue,
     },
     /// The scenario text does not parse.
-    BadScenario(ParseError),
+    BadScenario(Box<ParseError>),
     /// An action does not parse.
     BadAction {
         /// One-based position of the action in the link.
         number: usize,
         /// The parse error.
-        error: ParseError,
+        error: Box<ParseError>,
     },
     /// The link has more than [`MAX_ACTIONS`] actions.
     TooManyActions,
@@ -329,15 +329,19 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
 
 fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
     if let Some(text) = value(pairs, "text") {
-        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        let scenario = Scenario::parse(text).map_err(bad_scenario)?;
         return Ok((ScenarioSource::Text(text.to_owned()), scenario));
     }
 
     let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
     let file = scenarios::find(key)
         .ok_or_else(|| bad_parameter("scenario", key, ExpectedValue::Scenario))?;
-    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
+    let scenario = Scenario::parse(file.text()).map_err(bad_scenario)?;
     Ok((ScenarioSource::BuiltIn(file.key), scenario))
+}
+
+fn bad_scenario(error: ParseError) -> LinkError {
+    LinkError::BadScenario(Box::new(error))
 }
 
 fn decode_actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
@@ -348,8 +352,10 @@ fn decode_actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
         }
 
         let number = actions.len() + 1;
-        let action =
-            parse_run_action(text).map_err(|error| LinkError::BadAction { number, error })?;
+        let action = parse_run_action(text).map_err(|error| LinkError::BadAction {
+            number,
+            error: Box::new(error),
+        })?;
         if let Some(previous) = actions.last()
             && previous.number >= action.number
         {

@@ -28,7 +28,11 @@ impl BrowserTab {
             format!("{place:?} {work:?} {}", playback.run_id())
         });
         let key = self.player.open_run_key();
-        format!("{state} {key:?} {:?}", self.branch_names())
+        let branches = self.branch_names().join(", ");
+        format!(
+            "{state} {key:?} {}",
+            branches.replace(&self.server_name(2), "server 2")
+        )
     }
 }
 
