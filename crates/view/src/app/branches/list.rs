@@ -84,8 +84,9 @@ fn with_server_names(stored: &str) -> String {
     };
 
     let mut name = stored[..start].to_owned();
-    for piece in stored[start..].split_inclusive([' ', ',', '’']) {
-        let word = piece.trim_end_matches([' ', ',', '’']);
+    let is_separator = |letter: char| !letter.is_alphanumeric();
+    for piece in stored[start..].split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
         match word.strip_prefix('S').map(str::parse) {
             Some(Ok(id)) => name += &server_names::server_name(ServerId(id)),
             _ => name += word,
