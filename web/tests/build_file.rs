@@ -24,10 +24,10 @@ async fn reload(page: &Page) {
 /// Adds the tab's styles, records downloads instead of starting them, and switches to the tab.
 async fn enter_build(page: &Page) {
     page.eval(&format!(
-        r#"document.head.appendChild(document.createElement('style')).textContent = {};
+        r"document.head.appendChild(document.createElement('style')).textContent = {};
         URL.createObjectURL = (blob) => ((window.saved = blob), 'blob:');
         HTMLAnchorElement.prototype.click = function () {{ window.savedName = this.download; }};
-        null"#,
+        null",
         json!(BUILD_CSS)
     ));
     page.navigate("#tab=build").await;

@@ -114,7 +114,7 @@ async fn a_servers_panel_names_it() {
     assert!(page.text(".inspector h2").contains("Oslo"));
     page.press("Control+z").await;
     page.advance(500).await;
-    assert!(!page.shows("Oslo"));
+    assert!(!page.text("main").contains("Oslo"));
     let field = page.eval("document.querySelector('[data-part=server-name] input').value");
     assert_eq!(field, "");
 }
