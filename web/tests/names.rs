@@ -68,6 +68,7 @@ async fn search_history_and_branches_use_the_names() {
     page.act("partition 1 2 | 3 4 5").await;
     page.skip(100).await;
     assert!(page.shows("Frankfurt, Dublin | Virginia, Tokyo, São Paulo"));
+    assert_eq!(page.text(".is-side .tool"), "Write Fra…, Dub…");
 
     page.api("seekTime(400000)").await;
     run_command(&page, "crash: virginia").await;

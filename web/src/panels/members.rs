@@ -23,7 +23,7 @@ use crate::components::{UiContext, use_player, use_view_model};
 use crate::platform::label_id;
 use crate::player::{Playback, UpdateRate};
 
-/// The longest name that stands beside its buttons. Longer names stand above them.
+/// The longest name that is shown beside its buttons. Longer names go above them.
 const MAX_INLINE_NAME_CHARS: usize = 3;
 
 /// Whether the user's draft can be applied now.

@@ -10,11 +10,13 @@ use raftworks_sim::{
 };
 
 use super::UiCommand;
-use crate::server_names::server_list;
+use crate::server_names::{self, server_list};
 use crate::t;
 
 /// Maximum number of servers that a button names.
 const MAX_NAMED_SERVERS: usize = 3;
+/// The longest name of a side that a button shows with whole names of servers.
+const MAX_SIDE_CHARS: usize = 14;
 /// Number of a client's latest requests whose values a new write avoids.
 const REMEMBERED_REQUESTS: u64 = 32;
 
@@ -60,11 +62,12 @@ fn in_button_order(sides: &[Vec<ServerId>]) -> Vec<&[ServerId]> {
 }
 
 fn side_name(side: &[ServerId]) -> String {
-    if side.len() <= MAX_NAMED_SERVERS {
+    let name = if side.len() <= MAX_NAMED_SERVERS {
         server_list(side)
     } else {
         t!("player-side-of", server = side[0])
-    }
+    };
+    server_names::current().fit(&name, &|name| name.chars().count() <= MAX_SIDE_CHARS)
 }
 
 /// Returns the actions that send the [next write](next_write).
