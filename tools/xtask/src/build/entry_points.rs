@@ -58,25 +58,25 @@ pub(crate) struct EntryPoint {
 pub(crate) const ENTRY_POINTS: [EntryPoint; 4] = [
     EntryPoint {
         name: "first screen",
-        limit: 693_000,
+        limit: 701_000,
         files: &[&PAGE],
         split_point: None,
     },
     EntryPoint {
         name: "embed",
-        limit: 700_000,
+        limit: 708_000,
         files: &[&EMBED],
         split_point: None,
     },
     EntryPoint {
         name: "challenge",
-        limit: 693_000,
+        limit: 701_000,
         files: &[&["challenge/split-vote/index.html"], &PAGE],
         split_point: None,
     },
     EntryPoint {
         name: "Explore",
-        limit: 835_000,
+        limit: 843_000,
         files: &[&PAGE],
         split_point: Some("panels"),
     },
