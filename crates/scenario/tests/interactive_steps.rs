@@ -215,7 +215,7 @@ fn unrelated_action_does_not_accept_the_invitation() {
         );
         act(&mut run, &action);
 
-        // The script goes on to its next caption, which no longer describes the run.
+        // The script reaches its next caption, which no longer describes the run.
         let mut later = run.clone();
         while later.next_event_by(run.world().now()).is_some() {}
         let reached = later.world().caption_count() - run.world().caption_count();
